@@ -27,6 +27,7 @@ class ArchitectureTest {
     /** The rooms of the core, bottom to top: each uses only those before it. A new room gets its place here. */
     private static final List<String> ROOMS = List.of(
             "loop",
+            "access",
             "settings",
             "journal",
             "state",

@@ -1,7 +1,11 @@
 package org.larchmq.broker.settings;
 
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.Caller;
 
 /** Decides who may connect. May answer from any thread; must not block the caller, which is an event loop. */
 @FunctionalInterface
@@ -10,7 +14,7 @@ public interface Authenticator {
      * Who may do what only the operator of the broker may: whoever can read its data directory. To be let in with a proof
      * of that only.
      */
-    String OPERATOR = "$local";
+    String OPERATOR = Caller.OWNER;
 
     /**
      * @param user     empty when the client gave none
@@ -24,6 +28,16 @@ public interface Authenticator {
     /** Whether clients without a user name are let in, so that the broker must not be reachable from other machines. */
     default boolean letsAnyoneIn() {
         return true;
+    }
+
+    /** Returns what those who have logged in may do. */
+    default Access access() {
+        return Access.UNRESTRICTED;
+    }
+
+    /** Returns the user that a client's certificate stands for, if any. TLS has verified the certificate. */
+    default Optional<String> userOf(X509Certificate certificate) {
+        return Optional.empty();
     }
 
     /** Lets clients in that give no user; a user name is refused, since none is known. */

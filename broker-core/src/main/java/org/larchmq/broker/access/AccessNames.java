@@ -1,0 +1,38 @@
+package org.larchmq.broker.access;
+
+import java.nio.charset.StandardCharsets;
+import org.larchmq.message.Names;
+
+/** Checks the names of users and roles. */
+final class AccessNames {
+    private AccessNames() {}
+
+    /** @throws IllegalArgumentException when the name cannot be used */
+    static void check(String what, String name) {
+        if (name.isBlank() || !name.equals(name.strip())) {
+            throw new IllegalArgumentException(
+                    "a " + what + " name must not be empty, nor begin or end with a space; choose another one");
+        }
+        if (name.getBytes(StandardCharsets.UTF_8).length > Names.MAX_NAME_BYTES) {
+            throw new IllegalArgumentException(
+                    "a " + what + " name has at most " + Names.MAX_NAME_BYTES + " bytes; choose a shorter one");
+        }
+        if (!isVisible(name)) {
+            throw new IllegalArgumentException(
+                    "a " + what + " name has no control characters or invisible ones; leave them out");
+        }
+        if (name.startsWith("$")) {
+            throw new IllegalArgumentException("names that begin with $ are the broker's own; choose another one");
+        }
+    }
+
+    /** Invisible characters would let one name pass for another in lists and in the audit file. */
+    private static boolean isVisible(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            int type = Character.getType(name.codePointAt(i));
+            boolean breaksLine = type == Character.LINE_SEPARATOR || type == Character.PARAGRAPH_SEPARATOR;
+            if (breaksLine || type == Character.CONTROL || type == Character.FORMAT) return false;
+        }
+        return Names.isText(name);
+    }
+}

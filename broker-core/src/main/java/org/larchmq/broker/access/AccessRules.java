@@ -1,0 +1,228 @@
+package org.larchmq.broker.access;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.larchmq.message.DestinationKind;
+
+/**
+ * All users and roles of a broker. Only what a rule grants is allowed. Immutable: a change returns new rules, or throws an
+ * {@link IllegalArgumentException} with a sentence for the person who asked for it.
+ */
+public final class AccessRules {
+    /** Rules without users and grants. */
+    public static final AccessRules CLOSED = of(List.of(), List.of());
+
+    /** The rules of a new data directory: clients on this machine may do everything. */
+    public static final AccessRules FRESH =
+            of(List.of(), List.of(new Role(Role.LOOPBACK, List.of(Grant.of("all", "#")))));
+
+    private static final int MAX_USERS = 10_000;
+    private static final int MAX_ROLES = 1_000;
+
+    private final Map<String, User> users;
+    private final Map<String, Role> roles;
+
+    private AccessRules(Map<String, User> users, Map<String, Role> roles) {
+        if (users.size() > MAX_USERS || roles.size() > MAX_ROLES) {
+            throw new IllegalArgumentException(
+                    "a broker has at most " + MAX_USERS + " users and " + MAX_ROLES + " roles; remove some first");
+        }
+        this.users = users;
+        this.roles = roles;
+    }
+
+    /** Makes rules of users and roles, and adds the built-in roles that are missing. */
+    public static AccessRules of(Collection<User> users, Collection<Role> roles) {
+        Map<String, Role> allRoles = new TreeMap<>();
+        for (String name : List.of(Role.EVERYBODY, Role.LOOPBACK, "viewer", "operator", "admin")) {
+            allRoles.put(name, new Role(name, List.of()));
+        }
+        for (Role role : roles) allRoles.put(role.name(), role);
+        Map<String, User> allUsers = new TreeMap<>();
+        for (User user : users) allUsers.put(user.name(), user);
+        AccessRules rules = new AccessRules(allUsers, allRoles);
+        for (User user : users) rules.checkRoles(user);
+        return rules;
+    }
+
+    /** Returns the users, sorted by name. */
+    public Collection<User> users() {
+        return Collections.unmodifiableCollection(users.values());
+    }
+
+    /** Returns the roles, sorted by name. */
+    public Collection<Role> roles() {
+        return Collections.unmodifiableCollection(roles.values());
+    }
+
+    public Optional<User> findUser(String name) {
+        return Optional.ofNullable(users.get(name));
+    }
+
+    /** @throws IllegalArgumentException when there is no such user */
+    public User user(String name) {
+        User user = users.get(name);
+        if (user != null) return user;
+        throw new IllegalArgumentException("there is no user '" + name + "'; `larchmq user list` shows the users");
+    }
+
+    /** @throws IllegalArgumentException when there is no such role */
+    public Role role(String name) {
+        Role role = roles.get(name);
+        if (role != null) return role;
+        throw new IllegalArgumentException("there is no role '" + name
+                + "'; `larchmq role list` shows the roles, and `larchmq role add` adds one");
+    }
+
+    // ---- questions
+
+    /** Returns the highest console role of a user. */
+    public ConsoleRole consoleRole(String user) {
+        if (user.equals(Caller.OWNER)) return ConsoleRole.ADMIN;
+        ConsoleRole highest = ConsoleRole.NONE;
+        for (String name : givenRoles(user)) {
+            ConsoleRole role = ConsoleRole.named(name);
+            if (role.includes(highest)) highest = role;
+        }
+        return highest;
+    }
+
+    /** Whether a caller may do something to a destination; {@link #decide} also says why. */
+    public boolean allows(Caller caller, Permission permission, DestinationKind kind, String name) {
+        return caller.user().equals(Caller.OWNER) || match(caller, permission, kind, name) != null;
+    }
+
+    /** Decides whether a caller may do something to a destination, and says why. */
+    public Ruling decide(Caller caller, Permission permission, DestinationKind kind, String name) {
+        if (caller.user().equals(Caller.OWNER))
+            return new Ruling(true, "the owner of the data directory may do everything");
+        Match match = match(caller, permission, kind, name);
+        if (match != null) return new Ruling(true, "role '" + match.role.name() + "' grants " + match.grant);
+        String target =
+                kind.isTemporary() ? "temporary destinations" : (kind.isTopic() ? "topic '" : "queue '") + name + "'";
+        // a client chooses the name, so it must not get into a command that somebody may paste into a shell
+        String pattern = kind.isTemporary() ? "'" + NamePattern.TEMPORARY + "'" : "PATTERN";
+        return new Ruling(
+                false,
+                caller.who() + " lacks the permission '" + permission + "' on " + target
+                        + "; an administrator can grant it with `larchmq permission grant ROLE " + permission + " "
+                        + pattern + "`");
+    }
+
+    /** Returns the patterns on which a caller has a permission. */
+    public List<NamePattern> patterns(Caller caller, Permission permission) {
+        if (caller.user().equals(Caller.OWNER)) return List.of(NamePattern.parse("#"));
+        List<NamePattern> patterns = new ArrayList<>();
+        for (Role role : rolesOf(caller)) {
+            for (Grant grant : role.grants())
+                if (grant.permissions().contains(permission)) patterns.add(grant.pattern());
+        }
+        return patterns;
+    }
+
+    private record Match(Role role, Grant grant) {}
+
+    private Match match(Caller caller, Permission permission, DestinationKind kind, String name) {
+        for (Role role : rolesOf(caller)) {
+            for (Grant grant : role.grants()) {
+                if (grant.permissions().contains(permission) && grant.pattern().matches(kind, name, caller.user())) {
+                    return new Match(role, grant);
+                }
+            }
+        }
+        return null;
+    }
+
+    private List<Role> rolesOf(Caller caller) {
+        List<Role> all = new ArrayList<>();
+        for (String name : givenRoles(caller.user())) all.add(roles.get(name));
+        all.add(roles.get(Role.EVERYBODY));
+        if (caller.isLoopback()) all.add(roles.get(Role.LOOPBACK));
+        return all;
+    }
+
+    private Set<String> givenRoles(String name) {
+        User user = users.get(name);
+        return user == null ? Set.of() : user.roles();
+    }
+
+    // ---- changes
+
+    /** Changes a user, who is added first when missing. */
+    public AccessRules withUser(String name, UnaryOperator<User> change) {
+        User user = change.apply(users.getOrDefault(name, User.named(name)));
+        checkRoles(user);
+        Map<String, User> changed = new TreeMap<>(users);
+        changed.put(user.name(), user);
+        return new AccessRules(changed, roles);
+    }
+
+    private void checkRoles(User user) {
+        for (String name : user.roles()) {
+            if (role(name).isImplicit()) {
+                throw new IllegalArgumentException(
+                        "role '" + name + "' applies by itself and cannot be given to a user; leave it out");
+            }
+        }
+    }
+
+    public AccessRules withoutUser(String name) {
+        Map<String, User> changed = new TreeMap<>(users);
+        changed.remove(user(name).name());
+        return new AccessRules(changed, roles);
+    }
+
+    /** Adds a role without grants, unless it exists. */
+    public AccessRules withRole(String name) {
+        return roles.containsKey(name) ? this : with(new Role(name, List.of()));
+    }
+
+    /** Removes a role that no user has. */
+    public AccessRules withoutRole(String name) {
+        if (role(name).isBuiltIn()) {
+            throw new IllegalArgumentException(
+                    "role '" + name + "' is built in and cannot be removed; revoke its permissions instead");
+        }
+        for (User user : users.values()) {
+            if (user.roles().contains(name)) {
+                throw new IllegalArgumentException("user '" + user.name() + "' still has role '" + name
+                        + "'; take it away first with `larchmq user set`");
+            }
+        }
+        Map<String, Role> changed = new TreeMap<>(roles);
+        changed.remove(name);
+        return new AccessRules(users, changed);
+    }
+
+    public AccessRules grant(String role, Grant grant) {
+        return with(role(role).with(grant));
+    }
+
+    public AccessRules revoke(String role, Grant grant) {
+        return with(role(role).without(grant));
+    }
+
+    private AccessRules with(Role role) {
+        Map<String, Role> changed = new TreeMap<>(roles);
+        changed.put(role.name(), role);
+        return new AccessRules(users, changed);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof AccessRules rules && users.equals(rules.users) && roles.equals(rules.roles);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(users, roles);
+    }
+}

@@ -1,0 +1,110 @@
+package org.larchmq.broker.access;
+
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
+
+/**
+ * The destinations that a permission is granted on. In a name of words between dots, {@code *} stands for one word, {@code #}
+ * at the end for any number of words, and <code>${user}</code> for the user's name as literal text. {@code queue://} or {@code
+ * topic://} in front restricts the kind. Temporary destinations match {@code #} and {@code temporary://#} only.
+ *
+ * <p>Matching reads the name once and never backtracks. Immutable.
+ */
+public final class NamePattern {
+    /** The pattern for all temporary destinations, whose names are random. */
+    public static final String TEMPORARY = "temporary://#";
+
+    private static final String QUEUE = "queue://", TOPIC = "topic://";
+    private static final String ONE_WORD = "*", REST = "#", USER = "${user}";
+
+    private final String text;
+    private final String[] words;
+
+    private NamePattern(String text, String name) {
+        this.text = text;
+        this.words = name.split("\\.", -1);
+    }
+
+    /** @throws IllegalArgumentException a sentence that says what is wrong with the pattern */
+    public static NamePattern parse(String text) {
+        if (text.equals(TEMPORARY)) return new NamePattern(text, REST);
+        boolean hasKind = text.startsWith(QUEUE) || text.startsWith(TOPIC);
+        String name = hasKind ? text.substring(QUEUE.length()) : text;
+        try {
+            Names.checkName(name);
+        } catch (ProtocolException e) {
+            throw new IllegalArgumentException(
+                    "the pattern cannot be used, because " + e.getMessage() + "; write one like orders.#", e);
+        }
+        NamePattern pattern = new NamePattern(text, name);
+        if (!hasKind && name.contains("://")) {
+            throw pattern.wrong(
+                    "begins with an unknown kind; use queue://, topic://, " + TEMPORARY + " or a name alone");
+        }
+        for (int i = 0; i < pattern.words.length; i++) pattern.checkWord(i);
+        return pattern;
+    }
+
+    private void checkWord(int index) {
+        String word = words[index];
+        if (word.equals(">")) throw wrong("has '>'; in a permission, write '#' for the rest of a name");
+        if (word.contains(REST) && (word.length() > 1 || index < words.length - 1)) {
+            throw wrong("has '#' in the wrong place; make it the whole last word, as in orders.#");
+        }
+        if (word.contains(ONE_WORD) && word.length() > 1) {
+            throw wrong("has '*' inside a word; make it a whole word, as in orders.*");
+        }
+        if (word.replace(USER, "_").contains("${")) throw wrong("has an unknown variable; use " + USER);
+    }
+
+    private IllegalArgumentException wrong(String why) {
+        return new IllegalArgumentException("the pattern '" + text + "' " + why);
+    }
+
+    /** Whether it matches every destination. */
+    public boolean isEverything() {
+        return text.equals(REST);
+    }
+
+    /** @param user empty for an anonymous client, for which <code>${user}</code> matches nothing */
+    public boolean matches(DestinationKind kind, String name, String user) {
+        if (kind.isTemporary()) return isEverything() || text.equals(TEMPORARY);
+        if (text.equals(TEMPORARY) || text.startsWith(kind.isTopic() ? QUEUE : TOPIC)) return false;
+        if (user.isEmpty() && text.contains(USER)) return false;
+        int at = 0; // where the next word begins; past the end when there is none
+        for (String word : words) {
+            if (word.equals(REST)) return true;
+            int end = at > name.length() ? -1 : endOf(word, name, at, user);
+            if (end < 0) return false;
+            at = end + 1;
+        }
+        return at > name.length();
+    }
+
+    /** Returns where a word of the pattern ends in the name, -1 when the name has something else there. */
+    private static int endOf(String word, String name, int at, String user) {
+        if (word.equals(ONE_WORD)) {
+            int dot = name.indexOf('.', at);
+            return dot < 0 ? name.length() : dot;
+        }
+        String literal = word.replace(USER, user);
+        int end = at + literal.length();
+        return name.startsWith(literal, at) && (end == name.length() || name.charAt(end) == '.') ? end : -1;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NamePattern pattern && text.equals(pattern.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,41 @@
+package org.larchmq.broker.access;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** What a user can be allowed to do to a destination. No permission includes another one. */
+public enum Permission {
+    /** Send messages, and cancel or reschedule delayed ones by their id. */
+    SEND,
+    /** Receive messages, and create and delete subscriptions. */
+    CONSUME,
+    /** Read messages without taking them. */
+    BROWSE,
+    /** Create the destination. */
+    CREATE,
+    /** Delete the destination. */
+    DELETE,
+    /** See its figures, change its settings, pause it and purge it. */
+    MANAGE;
+
+    /** @throws IllegalArgumentException when no permission has the name */
+    public static Permission parse(String name) {
+        for (Permission permission : values()) if (permission.toString().equals(name)) return permission;
+        throw new IllegalArgumentException(
+                "'" + name + "' is not a permission; use send, consume, browse, create, delete or manage");
+    }
+
+    /** Reads names that are separated by commas, or {@code all}. @throws IllegalArgumentException for an unknown name */
+    public static Set<Permission> parseList(String names) {
+        if (names.equals("all")) return EnumSet.allOf(Permission.class);
+        Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+        for (String name : names.split(",", -1)) permissions.add(parse(name.strip()));
+        return permissions;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
