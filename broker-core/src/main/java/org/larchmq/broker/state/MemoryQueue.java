@@ -29,13 +29,13 @@ public final class MemoryQueue {
      * younger, wherever their messages are in the log.
      */
     public static final class Message {
-        private final ByteBuffer bytes;
+        private final byte[] bytes;
         private final int tagHash;
         private final long loggedBefore;
         private final String publisher;
         private int unsettledSubscriptions;
 
-        private Message(ByteBuffer bytes, int tagHash, long loggedBefore, String publisher, int subscriptions) {
+        private Message(byte[] bytes, int tagHash, long loggedBefore, String publisher, int subscriptions) {
             this.bytes = bytes;
             this.tagHash = tagHash;
             this.loggedBefore = loggedBefore;
@@ -45,7 +45,7 @@ public final class MemoryQueue {
 
         /** The encoded message, from 0 to its limit. */
         public ByteBuffer bytes() {
-            return bytes;
+            return ByteBuffer.wrap(bytes); // not kept: it would be as large as a small message
         }
 
         public int tagHash() {
@@ -74,7 +74,7 @@ public final class MemoryQueue {
         if (end - ringStart == ring.length) makeRoom();
         byte[] copy = new byte[size];
         source.get(at, copy);
-        ring[index(end++)] = new Message(ByteBuffer.wrap(copy), tagHash, loggedBefore, publisher, subscriptions);
+        ring[index(end++)] = new Message(copy, tagHash, loggedBefore, publisher, subscriptions);
         inRing++;
         return true;
     }
@@ -143,8 +143,8 @@ public final class MemoryQueue {
     }
 
     private void giveBack(Message message) {
-        budget.giveBack(message.bytes.limit());
-        usedBytes -= MemoryBudget.taken(message.bytes.limit());
+        budget.giveBack(message.bytes.length);
+        usedBytes -= MemoryBudget.taken(message.bytes.length);
     }
 
     private int index(long queueOffset) {

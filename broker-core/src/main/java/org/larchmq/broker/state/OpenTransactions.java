@@ -37,7 +37,7 @@ public final class OpenTransactions implements StatePart {
 
     void add(long transactionId, StagedMessage message) {
         isChanged = true;
-        open.computeIfAbsent(transactionId, id -> new ArrayList<>()).add(message);
+        open.computeIfAbsent(transactionId, id -> new StagedMessages()).add(message);
     }
 
     /** The transaction ends, or becomes a prepared branch. @return what was staged for it, perhaps nothing */
@@ -151,7 +151,8 @@ public final class OpenTransactions implements StatePart {
     public void checkpoint(CheckpointCodec.Changed into) {
         if (!isChanged) return;
         isChanged = false;
-        ByteWriter out = new ByteWriter(64);
+        int messages = open.values().stream().mapToInt(List::size).sum();
+        ByteWriter out = new ByteWriter(64 + messages * (StagedMessage.FEWEST_BYTES + 1));
         write(out, () -> {}, () -> {});
         into.puts().put(RECORD, out.toByteArray());
     }
@@ -197,6 +198,6 @@ public final class OpenTransactions implements StatePart {
     void read(ByteReader in) {
         isChanged = true;
         long transactionId = in.getLong();
-        StagedMessage.readAll(in, open.computeIfAbsent(transactionId, id -> new ArrayList<>()));
+        StagedMessage.readAll(in, open.computeIfAbsent(transactionId, id -> new StagedMessages()));
     }
 }

@@ -180,7 +180,7 @@ public final class PreparedBranches implements StatePart {
             branch = new PreparedBranch(
                     new BranchPrepared(transactionId, id, user, preparedAtMillis, new AckList()),
                     outcome,
-                    new ArrayList<>());
+                    new StagedMessages());
             add(branch);
         }
         StagedMessage.readAll(in, branch.staged());

@@ -23,7 +23,7 @@ record StagedMessage(
         long deliverAtMillis,
         long producerId,
         long sequence) {
-    private static final int FEWEST_BYTES = 34;
+    static final int FEWEST_BYTES = 34;
 
     /** The same message after its entry was copied. */
     StagedMessage movedTo(long newOffset, int newEntryBytes) {

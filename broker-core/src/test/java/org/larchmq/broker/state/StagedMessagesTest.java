@@ -1,0 +1,59 @@
+package org.larchmq.broker.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class StagedMessagesTest {
+    private static StagedMessage any(Random random) {
+        boolean isDelayed = random.nextInt(20) == 0;
+        return new StagedMessage(
+                random.nextInt(),
+                random.nextInt(10),
+                random.nextBoolean(),
+                random.nextLong(),
+                random.nextInt(),
+                random.nextInt(),
+                random.nextInt(),
+                isDelayed ? random.nextLong() | 1 : 0,
+                isDelayed ? random.nextLong() : 0,
+                isDelayed ? random.nextLong() : 0);
+    }
+
+    @Test
+    void itBehavesLikeAListOfObjects() {
+        Predicate<StagedMessage> isUrgent = message -> message.priority() > 6;
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            List<StagedMessage> packed = new StagedMessages();
+            List<StagedMessage> model = new ArrayList<>();
+            for (int step = 0; step < 200; step++) {
+                StagedMessage message = any(random);
+                int dice = random.nextInt(100);
+                if (dice == 0) {
+                    packed.clear();
+                    model.clear();
+                } else if (dice < 5) {
+                    assertThat(packed.removeIf(isUrgent)).isEqualTo(model.removeIf(isUrgent));
+                } else if (dice < 25 && !model.isEmpty()) {
+                    int index = random.nextInt(model.size());
+                    assertThat(packed.set(index, message)).isEqualTo(model.set(index, message));
+                } else {
+                    packed.add(message);
+                    model.add(message);
+                }
+                assertThat(packed).as("seed %d, step %d", seed, step).isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void spareRoomIsNotReadAsAMessage() {
+        assertThatThrownBy(() -> new StagedMessages().get(0)).isInstanceOf(IndexOutOfBoundsException.class);
+    }
+}
