@@ -106,7 +106,11 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.13.0</version>
           <configuration>
-            <compilerArgs><arg>-Xlint:all,-processing,-serial,-try,-options</arg></compilerArgs>
+            <compilerArgs>
+              <arg>-Xlint:all,-processing,-serial,-try,-options</arg>
+              <!-- otherwise each + of strings generates classes on first use, which delays starts and first errors -->
+              <arg>-XDstringConcat=inline</arg>
+            </compilerArgs>
             <showWarnings>true</showWarnings>
           </configuration>
         </plugin>
