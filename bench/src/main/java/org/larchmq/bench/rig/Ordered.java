@@ -186,7 +186,7 @@ final class Ordered extends Rig {
     /**
      * Each load in turn, several times over, since a busy machine is not equally fast for long. The first time warms up.
      *
-     * <p>Failures with keys are compared with the load that has neither: without keys, recover() takes back all that the
+     * <p>Failures with keys are compared with the load that has neither, and with failures alone: without keys, recover() takes back all that the
      * consumer was sent ahead, and not only what is behind the failed message in its key.
      */
     private void measure() throws JMSException, InterruptedException {
@@ -196,7 +196,8 @@ final class Ordered extends Rig {
                 new Load("with keys", many, consumers, 0),
                 new Load("with failures and keys", many, consumers, failingPercent),
                 new Load("one consumer", i -> null, 1, 0),
-                new Load("one key", i -> "k", consumers, 0));
+                new Load("one key", i -> "k", consumers, 0),
+                new Load("with failures, without keys", i -> null, consumers, failingPercent));
         double[][] speeds = new double[loads.size()][rounds];
         for (int round = -1; round < rounds; round++) {
             for (int i = 0; i < loads.size(); i++) {
@@ -216,6 +217,7 @@ final class Ordered extends Rig {
         say(
                 "keys %.2f of the speed without, with failures %.2f; one key %.2f of one consumer",
                 keyed, medians[2] / medians[0], medians[4] / medians[3]);
+        say("with failures on both sides, keys %.2f of the speed without", medians[2] / medians[5]);
         if (keyed < least) failed("with keys less than %.2f of the speed without", least);
     }
 

@@ -34,7 +34,15 @@ final class ScheduledMessages extends Rig {
     private static final int UNIT = 500;
     private static final long YEAR_MILLIS = 365L * 24 * 3600 * 1000;
     /** What sending a stream ahead may take; delivery begins after that. */
-    private static final long LEAD_MILLIS = 15_000;
+    private static final long LEAD_MILLIS = 10_000;
+
+    /** The first deliveries after a start wait for classes and the compiler, in broker and rig: they are reported apart. */
+    private static final int WARM_UP_SECONDS = 5;
+
+    private static final String BURST = "burst";
+
+    /** The time that a burst may take. */
+    private static final long BURST_MILLIS = 3_000;
 
     private static final int BODY_BYTES = 128;
     private static final String NEXT_YEAR = "next-year";
@@ -88,8 +96,12 @@ final class ScheduledMessages extends Rig {
         say("ready %.1f s after kill -9, with %,d messages that wait", broker.secondsToReady(), waiting);
         cancelSome();
 
-        if (seconds > 0) stream("stream", perSecond * seconds, i -> (long) i * 1000 / perSecond);
-        if (burst > 0) stream("burst", burst, i -> 0);
+        if (seconds > 0) {
+            LongUnaryOperator evenly = i -> i * 1000 / perSecond;
+            stream("warm-up", perSecond * Math.min(seconds, WARM_UP_SECONDS), evenly);
+            stream("stream", perSecond * seconds, evenly);
+        }
+        if (burst > 0) stream(BURST, burst, i -> 0);
         if (racing > 0) race(spec);
         say("peak memory after the restart: %,d MiB", broker.peakResidentBytes() >> 20);
         broker.stop(STOP_LIMIT);
@@ -212,12 +224,40 @@ final class ScheduledMessages extends Rig {
                 Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
             session.createConsumer(session.createQueue(name)).setMessageListener(received::add);
             connection.start();
+            if (name.equals(BURST)) sendBeside(firstDue);
             long limit = LEAD_MILLIS + dueMillis.applyAsLong(messages - 1) + READY_LIMIT.toMillis();
             if (!received.all.await(limit, TimeUnit.MILLISECONDS)) {
                 throw new RigException("%,d of %,d messages of the %s came".formatted(received.count, messages, name));
             }
         }
         received.report(name);
+    }
+
+    /** Compares the blocking sends of another client before and during a burst. */
+    private void sendBeside(long dueMillis) throws JMSException {
+        try (Connection sending = connect();
+                Connection receiving = connect()) {
+            Session session = sending.createSession();
+            MessageProducer producer = session.createProducer(session.createQueue("beside"));
+            receiving.createSession().createConsumer(producer.getDestination()).setMessageListener(message -> {});
+            receiving.start();
+            Message message = session.createTextMessage("x".repeat(1024));
+            sendUntil(dueMillis - BURST_MILLIS, producer, message);
+            long before = sendUntil(dueMillis, producer, message);
+            long during = sendUntil(dueMillis + BURST_MILLIS, producer, message);
+            say("blocking sends of another client: p99 %,d µs before the burst, %,d µs in its 3 s", before, during);
+        }
+    }
+
+    /** Returns the 99th percentile of the sends, in µs. */
+    private static long sendUntil(long endMillis, MessageProducer producer, Message message) throws JMSException {
+        Histogram micros = new Histogram(3);
+        while (System.currentTimeMillis() < endMillis) {
+            long began = System.nanoTime();
+            producer.send(message);
+            micros.recordValue((System.nanoTime() - began) / 1000);
+        }
+        return micros.getValueAtPercentile(99);
     }
 
     /** What one consumer has seen, by the clock that the broker has, too. */
@@ -252,7 +292,17 @@ final class ScheduledMessages extends Rig {
             if (so == lateMillis.length) all.countDown();
         }
 
+        private long[] latestOfEachTenth() {
+            long[] latest = new long[10];
+            for (int i = 0; i < count; i++) {
+                int tenth = (int) (10L * i / count);
+                latest[tenth] = Math.max(latest[tenth], lateMillis[i]);
+            }
+            return latest;
+        }
+
         void report(String name) {
+            say("%s: the latest message of each tenth, ms: %s", name, Arrays.toString(latestOfEachTenth()));
             Arrays.sort(lateMillis);
             long p99 = lateMillis[lateMillis.length * 99 / 100];
             say(
