@@ -1,7 +1,6 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

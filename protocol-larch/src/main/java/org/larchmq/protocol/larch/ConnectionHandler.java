@@ -58,6 +58,7 @@ final class ConnectionHandler extends LastHandler {
     private final ShardSide shardSide;
     private ChannelHandlerContext context;
     private LoopTasks tasks;
+    private ConnectionCost cost;
     private volatile Stage stage = Stage.EXPECTS_HELLO;
     private ByteBuf leftOver;
     private int keptBytes;
@@ -79,6 +80,7 @@ final class ConnectionHandler extends LastHandler {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         tasks = new LoopTasks(ctx.executor(), e -> exceptionCaught(ctx, e));
+        cost = new ConnectionCost(endpoint.loginDelays(), ctx.channel().remoteAddress());
         counted = endpoint.opened(this);
         if (!counted) {
             fatal(ErrorCode.LIMIT_REACHED, endpoint.connectionLimitText());
@@ -100,6 +102,7 @@ final class ConnectionHandler extends LastHandler {
         if (handshakeTimeout != null) handshakeTimeout.cancel(false);
         dropLeftOver();
         clientId.end();
+        if (counted) cost.ended(shardSide.share().spentNanos(), endpoint.turns().nowNanos());
         if (counted) endpoint.closed(this, connectionId);
         if (isWaiting) endpoint.onShard(() -> endpoint.reception().left(this));
         shardSide.endSessionSoon();
@@ -125,6 +128,7 @@ final class ConnectionHandler extends LastHandler {
             return;
         }
         lastReadNanos = System.nanoTime();
+        cost.read(in.readableBytes());
         ByteBuf all = Unread.join(ctx.alloc(), leftOver, in);
         leftOver = null;
         read(all);
@@ -211,13 +215,14 @@ final class ConnectionHandler extends LastHandler {
 
     /** False when a part of it is left for another turn. */
     private boolean frame(FrameType type, ByteBuffer bytes, int from, int to, long until) {
+        if (type == FrameType.CLOSE && stage == Stage.OPEN) cost.closedCleanly();
         if (stage == Stage.EXPECTS_HELLO) {
             if (type != FrameType.HELLO) {
                 throw new ProtocolException(ErrorCode.PROTOCOL, "the first frame must be HELLO, not " + type);
             }
             Frames.Hello hello = Frames.Hello.decode(new ByteReader().reset(bytes, from, to));
             stage = Stage.LOGGING_IN;
-            new Handshake(endpoint, this, hello).begin();
+            beginInTurn(new Handshake(endpoint, this, hello));
         } else if (type == FrameType.HELLO) {
             throw new ProtocolException(ErrorCode.PROTOCOL, "a second HELLO");
         } else if (endpoint.isShardThread()) {
@@ -273,6 +278,16 @@ final class ConnectionHandler extends LastHandler {
     }
 
     // ---- login, see Handshake
+
+    private void beginInTurn(Handshake handshake) {
+        long delayMillis = Math.min(
+                cost.loginDelayMillis(lastReadNanos), endpoint.settings().handshakeTimeoutMillis() / 10);
+        Runnable begin = () -> {
+            if (isLoggingIn()) handshake.begin();
+        };
+        if (delayMillis == 0) begin.run();
+        else tasks.executeLater(() -> execute(begin), delayMillis);
+    }
 
     /** False when nothing more is done for the connection. Any thread. */
     boolean isOpen() {
@@ -368,6 +383,7 @@ final class ConnectionHandler extends LastHandler {
     /** This broker does not serve the client: says who does, or why nobody, and closes. Any thread. */
     void sendOn(Serving to) {
         Runnable step = () -> {
+            cost.closedCleanly();
             if (to instanceof Serving.Elsewhere other) {
                 ByteWriter out = new ByteWriter(64);
                 new RedirectFrame(other.epoch(), other.leader()).encode(out);

@@ -16,6 +16,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
+import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
@@ -35,6 +36,11 @@ final class ConnectionLink implements SessionOutput {
     /** Beyond this much waiting, the client's requests are not read until it has taken some. */
     private static final int MAX_WAITING_BYTES = 4 << 20;
 
+    /** A client that goes on sending although it is refused is not read for a moment after so many refusals. */
+    static final int REFUSALS_PER_PAUSE = 128;
+
+    private static final long PAUSE_MILLIS = 2;
+
     private final Channel channel;
     private final ConnectionMemory memory;
     private final AtomicLong unwrittenBytes = new AtomicLong();
@@ -42,6 +48,8 @@ final class ConnectionLink implements SessionOutput {
     private final Runnable drained;
     private volatile boolean isBackedUp;
     private volatile boolean isHeld;
+    private volatile boolean isPaused;
+    private int refusals;
     private final MessageBodies bodies;
     private final Consumer<SessionOutput> touched;
     private final Runnable freeAgain;
@@ -103,7 +111,7 @@ final class ConnectionLink implements SessionOutput {
      * approximate on others.
      */
     boolean isBackedUp() {
-        if (isHeld) return true;
+        if (isHeld || isPaused) return true;
         if (out.size() + unwrittenBytes.get() > MAX_WAITING_BYTES) {
             isBackedUp = true;
             if (out.size() + unwrittenBytes.get() < MAX_WAITING_BYTES / 2) isBackedUp = false; // taken just now
@@ -270,6 +278,16 @@ final class ConnectionLink implements SessionOutput {
         out.putShort(code.number());
         out.putString(why);
         out.endFrame(mark);
+        if (++refusals % REFUSALS_PER_PAUSE == 0) pause();
+    }
+
+    private void pause() {
+        isPaused = true;
+        Runnable end = () -> {
+            isPaused = false;
+            drained.run();
+        };
+        new LoopTasks(channel.eventLoop(), channel.pipeline()::fireExceptionCaught).executeLater(end, PAUSE_MILLIS);
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.Listener;
+import org.larchmq.protocol.net.LoginDelays;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NextTurn;
 import org.larchmq.protocol.net.OpenFiles;
@@ -41,6 +42,7 @@ public final class Endpoint implements AutoCloseable {
     private final Consumer<RuntimeException> failures;
     private final Requests requests = new Requests();
     private final Refusals refusals = new Refusals();
+    private final LoginDelays loginDelays = new LoginDelays();
     private final AtomicInteger open = new AtomicInteger();
     private final Set<ConnectionHandler> connections = ConcurrentHashMap.newKeySet();
     private final Map<Reconnecting, ConnectionHandler> connectionIds = new ConcurrentHashMap<>();
@@ -273,6 +275,12 @@ public final class Endpoint implements AutoCloseable {
                 open.get(),
                 "",
                 "those that want much share " + Turns.SHARED_NANOS / 1000 + " us of each turn"));
+        budgets.add(new Budget(
+                "addresses whose logins are delayed",
+                loginDelays.delayedAddresses(turns.nowNanos()),
+                LoginDelays.ADDRESS_LIMIT,
+                "",
+                "their connections keep breaking off"));
         return budgets;
     }
 
@@ -287,6 +295,10 @@ public final class Endpoint implements AutoCloseable {
 
     BrokerSettings.Network settings() {
         return settings;
+    }
+
+    LoginDelays loginDelays() {
+        return loginDelays;
     }
 
     Refusals refusals() {

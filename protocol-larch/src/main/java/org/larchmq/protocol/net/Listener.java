@@ -12,6 +12,7 @@ import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.ServerSocketChannelConfig;
 import io.netty.channel.socket.SocketChannel;
@@ -39,7 +40,12 @@ public final class Listener {
     private static final int ACCEPTED_AT_ONCE = 2;
 
     private static final int WAITING_CONNECTIONS = 1024;
-    private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
+    /** Output that may queue up when the socket is full. More would not arrive sooner, and fresh memory costs the loop time. */
+    private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(64 << 10, 128 << 10);
+
+    /** Unsent output that Linux may hold for a connection; it would take megabytes for a client that does not read. */
+    private static final long UNSENT_BYTES = 256 << 10;
 
     private final Channel channel;
     private final Connections connections;
@@ -119,6 +125,7 @@ public final class Listener {
                 config.setRecvByteBufAllocator(reads);
                 config.setWriteBufferWaterMark(WAITING_BYTES);
                 config.setTcpNoDelay(true);
+                if (config instanceof EpollSocketChannelConfig linux) linux.setTcpNotSentLowAt(UNSENT_BYTES);
                 if (tls != null) connection.pipeline().addLast(new TlsGate(tls));
                 connection.pipeline().addLast(handlers.get());
                 loops.register(connection).addListener(registered -> {

@@ -46,10 +46,16 @@ public final class Turns {
         private final Earnings.Account earned = new Earnings.Account();
         private boolean isWaiting;
         private long seenInEpoch = -1;
+        private volatile long spentNanos;
 
         /** @param goOn goes on with what the connection wants, when its turn has come */
         public Share(Runnable goOn) {
             this.goOn = goOn;
+        }
+
+        /** Returns the time of all its turns so far. Any thread. */
+        public long spentNanos() {
+            return spentNanos;
         }
     }
 
@@ -99,7 +105,9 @@ public final class Turns {
 
     /** What the connection wanted is done, or is to go on later. */
     public void end(Share share, long beganNanos, long nowNanos) {
-        sharedUsedNanos += earnings.spend(share.earned, Math.max(0, nowNanos - beganNanos), nowNanos);
+        long usedNanos = Math.max(0, nowNanos - beganNanos);
+        share.spentNanos += usedNanos;
+        sharedUsedNanos += earnings.spend(share.earned, usedNanos, nowNanos);
         knowEndOfTurn();
     }
 

@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.Answer;
@@ -97,6 +98,23 @@ class ConnectionLinkTest {
 
     private void deliver(int consumerId, long sequence) {
         link.deliver(consumerId, sequence, 1, message(0, 10), null);
+    }
+
+    @Test
+    void aClientThatIsRefusedAgainAndAgainIsPausedBriefly() {
+        channel.freezeTime();
+        for (int i = 1; i < ConnectionLink.REFUSALS_PER_PAUSE; i++) link.refused(i, ErrorCode.DISK_FULL, "full");
+        assertThat(link.isBackedUp()).isFalse();
+
+        link.refused(0, ErrorCode.DISK_FULL, "full");
+        link.flush();
+        assertThat(link.isBackedUp()).isTrue();
+        assertThat(types()).hasSize(ConnectionLink.REFUSALS_PER_PAUSE);
+
+        channel.advanceTimeBy(2, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+        assertThat(link.isBackedUp()).isFalse();
+        assertThat(drained).isOne();
     }
 
     @AfterEach
