@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.cluster</automatic.module.name>
+    <h2.version>2.3.232</h2.version>
   </properties>
 
   <dependencies>
@@ -21,13 +22,17 @@
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-wire</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
+    <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-checker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -16,7 +16,11 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId></dependency>
+    <dependency>
+      <groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId>
+      <!-- an embedded broker stands alone -->
+      <exclusions><exclusion><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId></dependency>
     <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId></dependency>
     <!-- the package junit needs it, the rest does not -->

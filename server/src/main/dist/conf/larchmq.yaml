@@ -53,7 +53,8 @@ tls:
   ## File with the password of an encrypted key. auto has none.
   # keyPasswordFile: auto
 
-  ## File of the certificates that clients' must be, or be signed with. auto trusts none.
+  ## File of the certificates that those of clients and of other brokers must be, or be signed with.
+  ## auto trusts none.
   # trust: auto
 
   ## Whether clients show a certificate. One that is shown must be trusted.
@@ -167,6 +168,33 @@ cluster:
   ## TCP port for the other brokers of the cluster, on the address network.host; 0 takes any free
   ## one. auto takes network.port plus 2, or any free one if that is 0.
   # port: auto
+
+  ## HOST or HOST:PORT where the other brokers reach this one. Needed when network.host is 0.0.0.0.
+  ## auto takes network.host.
+  # advertise: auto
+
+  ## HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for
+  ## TLS. auto takes the host of cluster.advertise.
+  # advertiseToClients: auto
+
+  ## Host names and addresses, with commas between them, of which the certificate of a broker or of a
+  ## cluster command needs one; *.example.com stands for one label. auto asks for exactly the names
+  ## of this broker's own certificate.
+  # members: auto
+
+  ## TCP port on which JGroups finds and watches the other brokers. auto takes network.port plus 4,
+  ## or any free one if that is 0.
+  # groupPort: auto
+
+  ## How brokers are found beside cluster.seeds: seeds for no other way, dns:NAME for the addresses
+  ## of a name, or the JDBC URL of a database whose driver is in lib/.
+  # discovery: seeds
+
+  ## User of the database of cluster.discovery. auto has none.
+  # discoveryUser: auto
+
+  ## File with the password of that user. auto has none.
+  # discoveryPasswordFile: auto
 
   ## How many brokers have the log and decide together what is committed: 1, 3 or 5. Brokers become
   ## replicas by themselves until there are so many; further ones only copy the log.

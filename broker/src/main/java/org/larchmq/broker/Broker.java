@@ -1,5 +1,7 @@
 package org.larchmq.broker;
 
+import org.larchmq.broker.journal.EntryKinds;
+import org.larchmq.cluster.link.Release;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
@@ -144,7 +146,7 @@ public final class Broker implements AutoCloseable {
         } catch (BrokerStartException e) {
             broker.release();
             throw e;
-        } catch (StoreException e) {
+        } catch (StoreException | CannotJoin e) {
             broker.release();
             throw new BrokerStartException(e.getMessage(), e);
         } catch (InterruptedException e) {
@@ -225,20 +227,14 @@ public final class Broker implements AutoCloseable {
                             + " store.flush at sync",
                     null);
         }
-        if (settings.tls().isOn()
-                || !settings.network().isLoopback() && !settings.tls().insecure()) {
-            throw new BrokerStartException(
-                    "the brokers of a cluster speak no TLS yet, neither with each other nor with clients. Remedy: leave out"
-                            + " tls.certificate, and listen on 127.0.0.1",
-                    null);
-        }
+        
         endpoint = newEndpoint();
         Workplace place = new Workplace(
                 disk, Clock.system(), Randomness.secure(), loop, flushThread, checkpointThread, spaceThread);
         ClusterFront front = new ClusterFront(endpoint, host, this::serves, removed::complete, this::ended);
         member = new Member(cluster, settings, place, shardLoop, front);
         try {
-            member.listen(clients.port(), VERSION);
+            member.listen(clients.port(), clients.tlsPort(), new Release(VERSION, EntryKinds.featureLevel()));
         } catch (IOException e) {
             throw new BrokerStartException(
                     "cannot listen on port " + cluster.port() + " for the other brokers of the cluster: "

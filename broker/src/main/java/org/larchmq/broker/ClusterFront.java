@@ -1,6 +1,7 @@
 package org.larchmq.broker;
 
-import java.util.ArrayList;
+import java.util.function.Function;
+import java.util.Objects;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -43,13 +44,15 @@ final class ClusterFront implements Front {
     @Override
     public void serve(ShardRuntime shard, Standing standing) {
         serving.accept(shard);
-        List<BrokerAddress> brokers = new ArrayList<>();
-        for (Card member : standing.members()) {
-            if (brokers.size() < ClusterView.MOST_BROKERS) brokers.add(address(member));
-        }
-        ClusterView view = new ClusterView(standing.epoch(), LEASE_MILLIS, brokers);
+        ClusterView view = view(standing, Card::clientAddress);
         // all brokers of a cluster have the same data
-        endpoint.serve(new Serving.Here(shard.shard().door(), new UUID(standing.clusterId(), 0), view));
+        endpoint.serve(new Serving.Here(shard.shard().door(), new UUID(standing.clusterId(), 0), view, view(standing, Card::tlsAddress)));
+    }
+
+    private static ClusterView view(Standing standing, Function<Card, String> port) {
+        List<BrokerAddress> brokers = standing.members().stream().map(port).map(ClusterFront::address)
+                .filter(Objects::nonNull).limit(ClusterView.MOST_BROKERS).toList();
+        return new ClusterView(standing.epoch(), LEASE_MILLIS, brokers);
     }
 
     @Override
@@ -58,11 +61,12 @@ final class ClusterFront implements Front {
         endpoint.serve(
                 standing.leader() == null
                         ? new Serving.Nobody(standing.missing())
-                        : new Serving.Elsewhere(standing.epoch(), address(standing.leader())));
+                        : new Serving.Elsewhere(standing.epoch(), address(standing.leader().clientAddress()), address(standing.leader().tlsAddress())));
     }
 
-    private static BrokerAddress address(Card broker) {
-        var address = Addresses.parse(broker.clientAddress());
+    private static BrokerAddress address(String text) {
+        if (text.isEmpty()) return null;
+        var address = Addresses.parse(text);
         return new BrokerAddress(address.getHostString(), address.getPort());
     }
 

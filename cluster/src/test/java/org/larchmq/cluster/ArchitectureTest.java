@@ -59,4 +59,9 @@ class ArchitectureTest {
     void filesMethodsAndParameterListsAreShort() throws IOException {
         assertThat(SourceLimits.exceeded(SOURCES)).isEqualTo(List.of());
     }
+
+    @Test
+    void onlyTheGroupKnowsJGroups() {
+        classes().that().resideOutsideOfPackage("org.larchmq.cluster.group").should().onlyDependOnClassesThat().resideOutsideOfPackage("org.jgroups..").check(classes);
+    }
 }

@@ -20,6 +20,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Has the certificates and keys of files that may change: connections that are made after a change use what the files hold
@@ -30,11 +31,18 @@ public final class CurrentTls {
     private static final char[] IN_MEMORY = "in memory".toCharArray();
 
     private final TlsFiles files;
+    private final PeerCheck peers;
     private Contents contents;
     private volatile Tls last;
 
     public CurrentTls(TlsFiles files) {
+        this(files, null);
+    }
+
+    /** @param peers checks each trusted certificate of another end; null lets all of them in */
+    public CurrentTls(TlsFiles files, PeerCheck peers) {
         this.files = files;
+        this.peers = peers;
     }
 
     /** What the files held when they were read. */
@@ -73,8 +81,11 @@ public final class CurrentTls {
         Identity own = files.certificate() == null ? null : identity(now);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(own == null ? null : keyManagers(own), trustManagers(now), null);
-            last = new Tls(context, own == null ? null : own.chain[0]);
+            X509Certificate shown = own == null ? null : own.chain[0];
+            var trust = trustManagers(now);
+            if (peers != null) trust[0] = new CheckedTrust((X509TrustManager) trust[0], peers, shown);
+            context.init(own == null ? null : keyManagers(own), trust, null);
+            last = new Tls(context, shown);
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("TLS cannot be used: " + e.getMessage(), e);
         }

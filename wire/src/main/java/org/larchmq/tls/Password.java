@@ -19,6 +19,14 @@ public interface Password {
 
     /** Takes the first line of a file. */
     static Password inFile(Path file) {
-        return () -> Files.readString(file).lines().findFirst().orElse("");
+        return new InFile(file);
+    }
+
+    /** A password that is the first line of a file. */
+    record InFile(Path file) implements Password {
+        @Override
+        public String read() throws IOException {
+            return Files.readString(file).lines().findFirst().orElse("");
+        }
     }
 }

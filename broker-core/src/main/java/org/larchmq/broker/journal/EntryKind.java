@@ -9,8 +9,10 @@ import org.larchmq.message.ByteReader;
  * @param name    in the documentation
  * @param payload its layout, big-endian: names of the fields with their bytes
  * @param decoder reads a payload back
+ * @param featureLevel a cluster writes such entries only when its feature level is at least this. A type that is added after a
+ *                release gets a higher level than all types of that release
  */
-public record EntryKind(byte number, String name, String payload, Decoder decoder) {
+public record EntryKind(byte number, String name, String payload, Decoder decoder, int featureLevel) {
     /** Reads payloads of one type. */
     public interface Decoder {
         /**
@@ -21,6 +23,6 @@ public record EntryKind(byte number, String name, String payload, Decoder decode
     }
 
     EntryKind(int number, String name, String payload, Decoder decoder) {
-        this((byte) number, name, payload, decoder);
+        this((byte) number, name, payload, decoder, 1);
     }
 }

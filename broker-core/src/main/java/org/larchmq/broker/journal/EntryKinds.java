@@ -46,6 +46,11 @@ public final class EntryKinds {
         return Collections.unmodifiableList(ALL);
     }
 
+    /** The highest feature level that this version can read. */
+    public static int featureLevel() {
+        return ALL.stream().mapToInt(EntryKind::featureLevel).max().orElseThrow();
+    }
+
     /** The type with a number; null when there is none. */
     static EntryKind of(byte number) {
         return number < 0 ? null : BY_NUMBER[number];

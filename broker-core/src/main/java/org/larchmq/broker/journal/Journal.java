@@ -25,6 +25,7 @@ public final class Journal {
     private final LongSupplier clockMillis;
     private final StateMachine state;
     private final ByteWriter scratch = new ByteWriter(1024);
+    private int featureLevel = Integer.MAX_VALUE;
     private ShardEntry.EpochStarted owedEpoch; // null for none: it goes before any other entry
 
     /** @param clockMillis time that entries are stamped with, ms since 1970 */
@@ -60,6 +61,7 @@ public final class Journal {
 
     /** Writes what {@link #scratch} has, then the bulk. */
     private long write(EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes) {
+        if (kind.featureLevel() > featureLevel) throw tooNew(kind);
         int head = scratch.size();
         long bytes = (long) head + bulkBytes;
         if (bytes > log.maxPayloadBytes()) throw tooLarge(bytes);
@@ -109,6 +111,16 @@ public final class Journal {
         payload.put(at, head.array(), 0, head.size());
         payload.put(at + head.size(), part.bulk(), part.bulkAt(), part.bulkBytes());
         log.end();
+    }
+
+    /** Refuses from now on the types of entries above a feature level: other replicas may not be able to read them. */
+    public void limitTo(int level) {
+        featureLevel = level;
+    }
+
+    private ProtocolException tooNew(EntryKind kind) {
+        return new ProtocolException(ErrorCode.LIMIT_REACHED, "the request needs feature level " + kind.featureLevel()
+                + ", and the cluster has " + featureLevel + "; upgrade all brokers, then run 'larchmq cluster upgrade'");
     }
 
     /** Ends the request that asked for it, and nothing else. */

@@ -125,4 +125,14 @@ class JournalTest {
         journal.append(new TransactionEntry.TransactionCommitted(1, places, acknowledged));
         assertThat(acknowledged.of(1, 4).size()).isGreaterThan(1_000);
     }
+
+    @Test
+    void anEntryAboveTheFeatureLevelIsRefusedUntilThatIsRaised() {
+        journal.limitTo(0);
+        assertThatThrownBy(() -> journal.append(new CleanlyStopped())).hasMessageContaining("larchmq cluster upgrade");
+        assertThat(applied).isEmpty();
+        journal.limitTo(1);
+        journal.append(new CleanlyStopped());
+        assertThat(written()).containsExactly("CLEANLY_STOPPED");
+    }
 }

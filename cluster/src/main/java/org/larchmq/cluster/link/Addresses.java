@@ -13,7 +13,7 @@ public final class Addresses {
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[(.*)]$", "$1");
         String port = text.substring(colon + 1);
-        boolean isAddress = !host.isBlank() && port.matches("\\d{1,5}") && Integer.parseInt(port) <= LAST_PORT;
+        boolean isAddress = host.matches("[\\w.:%-]{1,255}") && port.matches("\\d{1,5}") && Integer.parseInt(port) <= LAST_PORT;
         if (!isAddress || port.matches("0+")) {
             throw new IllegalArgumentException("must be HOST:PORT, such as 127.0.0.1:5682");
         }
@@ -22,5 +22,17 @@ public final class Addresses {
 
     public static String text(String host, int port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /**
+     * Completes an address that may lack its port.
+     *
+     * @param given HOST or HOST:PORT
+     * @throws IllegalArgumentException as {@link #parse} does
+     */
+    public static String withPort(String given, int usualPort) {
+        String address = given.matches("([^:]*|\\[.*]):[^:]*") ? given : text(given.replaceAll("^\\[(.*)]$", "$1"), usualPort);
+        parse(address);
+        return address;
     }
 }

@@ -5,14 +5,15 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
 /**
- * What a broker says of itself to the others. On the wire: clusterId 8, replica 8, then the texts, each a name.
+ * What a broker says of itself to the others. On the wire: clusterId 8, replica 8, the texts, each a name, and the feature level 4 after the version.
  *
  * @param clusterId     0 while it belongs to no cluster
  * @param replica       names its data directory
  * @param clusterName   what operators call the cluster
  * @param address       where other brokers reach it
- * @param clientAddress where clients do
- * @param version       of the program
+ * @param clientAddress where clients without TLS do; empty when only those on its own machine can
+ * @param tlsAddress    where clients with TLS do; empty without TLS
+ * @param release       its program
  * @param settings      those that all brokers of a cluster are to have, as name=value with spaces between them
  */
 public record Card(
@@ -21,18 +22,30 @@ public record Card(
         String clusterName,
         String address,
         String clientAddress,
-        String version,
+        String tlsAddress,
+        Release release,
         String settings) {
     void encode(ByteWriter out) {
         out.putLong(clusterId).putLong(replica.bits());
         out.putShortString(clusterName).putShortString(address);
-        out.putShortString(clientAddress).putShortString(version).putShortString(settings);
+        out.putShortString(clientAddress).putShortString(tlsAddress);
+        out.putShortString(release.version()).putInt(release.featureLevel()).putShortString(settings);
     }
 
     static Card decode(ByteReader in) {
         long clusterId = in.getLong();
         ReplicaId replica = new ReplicaId(in.getLong());
-        return new Card(clusterId, replica, text(in), text(in), text(in), text(in), text(in));
+        return new Card(clusterId, replica, text(in), address(in, true), address(in, false), address(in, false), new Release(text(in), in.getInt()), text(in));
+    }
+
+    private static String address(ByteReader in, boolean isNeeded) {
+        String address = text(in);
+        try {
+            if (isNeeded || !address.isEmpty()) Addresses.parse(address);
+        } catch (IllegalArgumentException e) {
+            throw new BadMessage("an address " + e.getMessage(), e);
+        }
+        return address;
     }
 
     /** These texts are shown to people and read by programs, line by line. */
@@ -44,6 +57,6 @@ public record Card(
 
     /** The same broker as a member of a cluster. */
     public Card of(long joinedClusterId, ReplicaId as) {
-        return new Card(joinedClusterId, as, clusterName, address, clientAddress, version, settings);
+        return new Card(joinedClusterId, as, clusterName, address, clientAddress, tlsAddress, release, settings);
     }
 }

@@ -1,5 +1,7 @@
 package org.larchmq.cluster.link;
 
+import io.netty.handler.timeout.IdleStateHandler;
+import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -8,6 +10,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
+import java.util.concurrent.Future;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.nio.ByteBuffer;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.message.ByteReader;
@@ -19,8 +23,12 @@ import org.larchmq.message.ProtocolException;
  * breaks the protocol ends the connection. On the shard's loop.
  */
 final class Link extends SimpleChannelInboundHandler<ByteBuf> {
-    private static final int MAGIC = 0x4C4D514C; // "LMQL"
-    private static final int VERSION = 1;
+    static final int MAGIC = 0x4C4D514C; // "LMQL"
+    static final int VERSION = 2;
+    private static final long SILENCE_MILLIS = 3_000, ALIVE_MILLIS = 500, STRANGER_SECONDS = 30;
+
+    /** More than the largest frame: a peer that leaves so much unread is given up. */
+    private static final long MOST_UNREAD_BYTES = 80 << 20;
 
     private final Links links;
     private final FrameCutter cutter;
@@ -28,6 +36,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     private ChannelHandlerContext context;
     private Card card;
     private boolean isOver;
+    private Future<?> strangerLimit;
 
     /** @param dialed the address that this broker has connected to; null when the other one has connected */
     Link(Links links, FrameCutter cutter, String dialed) {
@@ -49,13 +58,23 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
+        strangerLimit = ctx.executor().schedule(this::close, STRANGER_SECONDS, TimeUnit.SECONDS);
         links.opened(this);
+        if (!links.isEncrypted()) begin();
+    }
+
+    /** Frames may flow from now on. */
+    private void begin() {
+        String beforeFrames = context.pipeline().context(cutter).name();
+        var silence = new IdleStateHandler(SILENCE_MILLIS, ALIVE_MILLIS, 0, TimeUnit.MILLISECONDS);
+        context.pipeline().addBefore(beforeFrames, "silence", silence);
         if (dialed != null) introduce();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         isOver = true;
+        if (strangerLimit != null) strangerLimit.cancel(false);
         links.closed(this);
     }
 
@@ -89,6 +108,10 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void send(FrameType type, ByteBuffer body) {
         if (isOver) return;
+        if (context.channel().bytesBeforeWritable() > MOST_UNREAD_BYTES) {
+            close();
+            return;
+        }
         context.write(frame(type, body), context.voidPromise());
         links.written(this);
     }
@@ -109,7 +132,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         if (isOver) return;
         isOver = true;
         ByteWriter out = new ByteWriter(256);
-        out.putByte(refusal.isFinal() ? 1 : 0).putString(refusal.why());
+        refusal.encode(out);
         context.writeAndFlush(frame(FrameType.REFUSED, out.toByteBuffer())).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -146,11 +169,11 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
             if (card != null) links.run(() -> links.exchange().told(card, vitals));
         } else if (type == FrameType.REFUSED) {
             isOver = true;
-            boolean isFinal = in.getByte() != 0;
-            Refusal refusal = new Refusal(in.getString(), isFinal);
-            links.run(() -> links.exchange().refused(name(), refusal));
+            Refusal refusal = Refusal.decode(in);
+            if (dialed != null || card != null) links.run(() -> links.exchange().refused(name(), refusal));
             close();
         } else if (type == FrameType.ASK) {
+            if (!context.channel().isWritable()) throw new BadMessage("it asks and reads no answers", null);
             ByteWriter out = new ByteWriter(256);
             out.putString(links.exchange().answer(in.getString()));
             send(FrameType.ANSWER, out.toByteBuffer());
@@ -166,6 +189,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         boolean isFirst = card == null;
         if (!isFirst && !card.replica().equals(other.replica())) throw new BadMessage("it has another name now", null);
         card = other;
+        strangerLimit.cancel(false);
         cutter.expectEntries();
         if (isFirst && dialed == null) introduce();
         links.met(this);
@@ -173,6 +197,13 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == Encryption.MISSING) {
+            refuse(new Refusal("the brokers of this cluster speak TLS only. " + Encryption.ON_ALL_OR_NONE
+                            + "; give a command --data, or --certificate, --key and --trust", false));
+        } else if (event instanceof SslHandshakeCompletionEvent handshake) {
+            if (handshake.isSuccess()) begin();
+            else brokeOff(handshake.cause());
+        }
         if (!(event instanceof IdleStateEvent idle)) return;
         if (idle.state() == IdleState.WRITER_IDLE) send(FrameType.ALIVE, ByteBuffer.allocate(0));
         else close();
@@ -184,12 +215,23 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
                 ? cause.getCause()
                 : cause;
         if (why instanceof BadMessage || why instanceof ProtocolException) refused(why.getMessage());
-        else if (!(why instanceof IOException)) links.failed(why);
+        else if (why instanceof IOException || why != cause) brokeOff(why);
+        else links.failed(why);
         ctx.close();
     }
 
-    private void refused(String what) {
+    /** The connection or its TLS has failed, which a peer can always bring about. */
+    private void brokeOff(Throwable cause) {
+        String why = isOver ? null : Encryption.explain(name(), cause);
+        if (why == null) return;
         isOver = true;
+        if (dialed == null) links.cutOff(name(), why);
+        else links.run(() -> links.exchange().refused(dialed, new Refusal(why, false)));
+    }
+
+    private void refused(String what) {
+        if (isOver) return;
+        refuse(new Refusal(what, false)); // also tells a peer that began with TLS that there is none here
         if (card != null || dialed == null) links.cutOff(name(), what);
         else links.run(() -> links.exchange().refused(dialed, new Refusal(strangerAt(dialed), false)));
         context.close();
@@ -204,6 +246,6 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     String name() {
         return card != null
                 ? card.address()
-                : dialed != null ? dialed : String.valueOf(context.channel().remoteAddress());
+                : dialed != null ? dialed : String.valueOf(context.channel().remoteAddress()).replace("/", "");
     }
 }

@@ -1,5 +1,12 @@
 package org.larchmq.cluster.link;
 
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.larchmq.tls.TlsException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -13,7 +20,6 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -36,7 +42,8 @@ public final class Links implements Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
     private static final int MOST_LINKS = 64;
     private static final int CONNECT_MILLIS = 2_000;
-    private static final long SILENCE_MILLIS = 3_000, ALIVE_MILLIS = 500;
+    private static final long RELOAD_SECONDS = 10, COMPLAINT_NANOS = 10_000_000_000L;
+    
     private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
     private final EventLoop loop;
@@ -45,6 +52,11 @@ public final class Links implements Outbox {
     private final List<Link> links = new ArrayList<>(); // the newest last
     private final List<Link> unflushed = new ArrayList<>();
     private final Set<String> dialing = new HashSet<>();
+    private final ExecutorService resolver = Executors.newCachedThreadPool(new DefaultThreadFactory("larchmq-resolve", true));
+    private final ExecutorService handshakes = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES,
+            new ArrayBlockingQueue<>(MOST_LINKS), new DefaultThreadFactory("larchmq-link-tls", true), new ThreadPoolExecutor.DiscardPolicy());
+    private MutualTls tls; // null without TLS
+    private long nextComplaintNanos = System.nanoTime();
     private Channel listener;
     private boolean closed;
 
@@ -75,10 +87,12 @@ public final class Links implements Outbox {
     /**
      * Takes an address for the others to connect to; they wait until {@link #accept}. Any thread.
      *
+     * @param mutualTls for all connections; null for none
      * @return the port
      * @throws IOException when the address cannot be taken
      */
-    public int listen(String host, int port) throws IOException, InterruptedException {
+    public int listen(String host, int port, MutualTls mutualTls) throws IOException, InterruptedException {
+        tls = mutualTls;
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop, loop)
                 .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -100,15 +114,28 @@ public final class Links implements Outbox {
     /** Takes connections from now on: this broker knows who it is. */
     public void accept() {
         listener.config().setAutoRead(true);
+        if (tls != null) loop.scheduleWithFixedDelay(() -> handshakes.execute(this::reload), RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
     }
 
-    private ChannelInitializer<Channel> pipeline(String dialed) {
+    private void reload() {
+        try {
+            tls.reload();
+        } catch (TlsException e) {
+            LOG.debug("The links keep their certificate", e); // the port for clients reports the same files
+        }
+    }
+
+    boolean isEncrypted() {
+        return tls != null;
+    }
+
+    ChannelInitializer<Channel> pipeline(String dialed) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 FrameCutter cutter = new FrameCutter();
+                if (tls != null) channel.pipeline().addLast(Encryption.handler(tls, dialed != null, handshakes));
                 channel.pipeline()
-                        .addLast(new IdleStateHandler(SILENCE_MILLIS, ALIVE_MILLIS, 0, TimeUnit.MILLISECONDS))
                         .addLast(cutter)
                         .addLast(new Link(Links.this, cutter, dialed));
             }
@@ -117,9 +144,19 @@ public final class Links implements Outbox {
 
     /** Connects to an address, unless that was done. To be called now and then for each that is wanted. */
     public void reach(String address) {
-        if (closed || dialing.contains(address) || isConnected(address)) return;
+        if (closed || dialing.size() >= MOST_LINKS || dialing.contains(address) || isConnected(address)) return;
         dialing.add(address);
-        InetSocketAddress to = Addresses.parse(address);
+        InetSocketAddress named = Addresses.parse(address);
+        // a name server that does not answer must not hold up the shard
+        CompletableFuture.supplyAsync(() -> new InetSocketAddress(named.getHostString(), named.getPort()), resolver)
+                .thenAcceptAsync(to -> connect(address, to), loop);
+    }
+
+    private void connect(String address, InetSocketAddress to) {
+        if (closed || to.isUnresolved()) {
+            dialing.remove(address);
+            return;
+        }
         new Bootstrap()
                 .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
@@ -127,7 +164,7 @@ public final class Links implements Outbox {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING_BYTES)
                 .handler(pipeline(address))
-                .connect(to.getHostString(), to.getPort())
+                .connect(to)
                 .addListener(connected -> dialing.remove(address));
     }
 
@@ -141,7 +178,14 @@ public final class Links implements Outbox {
 
     void opened(Link link) {
         links.add(link);
-        if (links.size() > MOST_LINKS) links.get(0).close();
+        if (closed) link.close();
+        if (links.size() <= MOST_LINKS) return;
+        Link stranger = links.stream() // strangers must not displace members
+                .filter(other -> other.card() == null && other.dialed() == null)
+                .findFirst()
+                .orElse(link);
+        links.remove(stranger);
+        stranger.close();
     }
 
     void met(Link link) {
@@ -157,7 +201,10 @@ public final class Links implements Outbox {
     }
 
     void cutOff(String who, String why) {
-        LOG.warn("The connection to {} is closed, it has broken the protocol between brokers: {}", who, why);
+        long now = System.nanoTime();
+        if (now - nextComplaintNanos < 0) return; // a peer tries again several times a second
+        nextComplaintNanos = now + COMPLAINT_NANOS;
+        LOG.warn("The connection to {} is closed: {}", who, why);
     }
 
     /** Something is to be flushed: with what else is written in this step, or at the latest when the loop comes to it. */
@@ -219,6 +266,8 @@ public final class Links implements Outbox {
     /** Ends all connections, and takes no more. */
     public void close() {
         closed = true;
+        resolver.shutdown();
+        handshakes.shutdown();
         if (listener != null) listener.close();
         for (Link link : List.copyOf(links)) link.close();
     }

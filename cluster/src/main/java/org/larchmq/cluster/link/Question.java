@@ -1,5 +1,8 @@
 package org.larchmq.cluster.link;
 
+import java.util.List;
+import javax.net.ssl.SSLSocket;
+import org.larchmq.tls.TlsFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,17 +14,18 @@ import org.larchmq.message.ProtocolException;
 
 /** Asks a broker something about its cluster, over the port that it has for other brokers. Blocks the caller for seconds at most. */
 public final class Question {
-    private static final int CONNECT_MILLIS = 3_000, ANSWER_MILLIS = 10_000;
+    private static final int CONNECT_MILLIS = 3_000, ANSWER_MILLIS = 10_000, MOST_FRAMES = 40;
 
     private Question() {}
 
     /**
      * @param address  host:port
      * @param question such as "status"
+     * @param tls      the files of a member; null for a cluster without TLS
      * @throws java.net.ConnectException when nothing listens there
      * @throws IOException               with a sentence that names the broker and what happened
      */
-    public static String ask(String address, String question) throws IOException {
+    public static String ask(String address, String question, TlsFiles tls) throws IOException {
         InetSocketAddress to = Addresses.parse(address);
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(to.getHostString(), to.getPort()), CONNECT_MILLIS);
@@ -29,11 +33,14 @@ public final class Question {
             ByteWriter out = new ByteWriter(64);
             out.putInt(0).putByte(FrameType.ASK.ordinal()).putString(question);
             out.patchInt(0, out.size() - Integer.BYTES);
-            socket.getOutputStream().write(out.array(), 0, out.size());
-            return answer(new DataInputStream(socket.getInputStream()));
+            Socket channel = tls == null ? socket : encrypted(socket, to, tls);
+            channel.getOutputStream().write(out.array(), 0, out.size());
+            return answer(new DataInputStream(channel.getInputStream()));
         } catch (java.net.ConnectException e) {
             throw e;
         } catch (IOException | BadMessage | ProtocolException e) {
+            String refused = Encryption.explain(address, e);
+            if (refused != null) throw new IOException(refused, e);
             throw new IOException(
                     "the broker at " + address + " cannot be asked about its cluster: "
                             + (e.getMessage() == null ? "it closed the connection" : e.getMessage()),
@@ -41,12 +48,22 @@ public final class Question {
         }
     }
 
+    private static Socket encrypted(Socket plain, InetSocketAddress to, TlsFiles files) throws IOException {
+        var sockets = new MutualTls(files, List.of(to.getHostString())).context().getSocketFactory();
+        SSLSocket socket = (SSLSocket) sockets.createSocket(plain, to.getHostString(), to.getPort(), true);
+        socket.setSSLParameters(MutualTls.parameters());
+        return socket;
+    }
+
     private static String answer(DataInputStream in) throws IOException {
-        while (true) {
+        for (int frames = 0; frames < MOST_FRAMES; frames++) {
             int length = in.readInt();
             if (length < 1 || length > FrameCutter.SMALL_BYTES) throw new BadMessage(length + " bytes", null);
             ByteReader body = new ByteReader(ByteBuffer.wrap(in.readNBytes(length)));
-            if (FrameType.of(body.getByte()) == FrameType.ANSWER) return body.getString();
+            FrameType type = FrameType.of(body.getByte());
+            if (type == FrameType.ANSWER) return body.getString();
+            if (type == FrameType.REFUSED) throw new IOException(Refusal.decode(body).why());
         }
+        throw new IOException("it does not answer");
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.cluster.group.GroupSettings;
 import java.util.List;
 import org.larchmq.cluster.link.Addresses;
 
@@ -12,9 +13,11 @@ import org.larchmq.cluster.link.Addresses;
  * @param port            where the other brokers connect; 0 for any free one
  * @param replicas        how many brokers confirm what is committed, when so many are there: 1, 3 or 5
  * @param keepForReplicas segments of the log that are kept for a replica that is behind
+ * @param reach           names of this broker and of the others
+ * @param group           how JGroups finds and watches the others
  */
 public record ClusterSettings(
-        String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
+        String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas, Reach reach, GroupSettings group) {
     public static final int DEFAULT_REPLICAS = 3, DEFAULT_KEPT_SEGMENTS = 8;
     private static final int MOST_KEPT_SEGMENTS = 10_000, LONGEST_NAME = 100, LAST_PORT = 65_535;
 
@@ -47,5 +50,10 @@ public record ClusterSettings(
             throw new IllegalArgumentException(
                     "cluster.keepForReplicas must be from 1 to " + MOST_KEPT_SEGMENTS + ", is " + keepForReplicas);
         }
+    }
+
+    /** Makes the settings of a broker that is reached where it listens, and finds the others by seeds. */
+    public ClusterSettings(String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
+        this(name, bootstrap, seeds, port, replicas, keepForReplicas, Reach.DEFAULT, GroupSettings.DEFAULT);
     }
 }

@@ -1,5 +1,14 @@
 package org.larchmq.cluster.member;
 
+import java.util.stream.Collectors;
+import java.nio.file.Files;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.larchmq.tls.Password;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.larchmq.tls.TlsFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +31,7 @@ import org.larchmq.store.io.DiskFile;
 
 /** The data directory of a member: opens its store, and makes it that of a member once. On the thread for files. */
 public final class Directory {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
     /** One shard per cluster, for now. */
     private static final int SHARD = 0;
 
@@ -29,6 +39,7 @@ public final class Directory {
     /** File of a data directory that says where other brokers reach its broker, as host:port. */
     public static final String ADDRESS = MEMBERSHIP + "/address";
 
+    private static final String TLS = MEMBERSHIP + "/tls";
     private static final String REMOVED = MEMBERSHIP + "/removed";
     private static final int LONGEST_TEXT = 4_096;
 
@@ -49,9 +60,27 @@ public final class Directory {
         return isMember(place.disk());
     }
 
-    /** Leaves the address for the command line. */
+    /** Leaves the address, and the names of the TLS files, for the command line. */
     void leaveAddress(String address) {
         write(ADDRESS, address);
+        write(TLS, settings.tls().isOn() ? text(settings.tls().files()) : "");
+    }
+
+    private static String text(TlsFiles tls) {
+        Path password = tls.keyPassword() instanceof Password.InFile in ? in.file() : null;
+        return Stream.of(tls.certificate(), tls.key(), password, tls.trust())
+                .map(file -> (file == null ? "" : file.toAbsolutePath()) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** Returns the TLS files with which the broker of a data directory was started last; null for none. */
+    public static TlsFiles tlsOf(Path dataDirectory) throws IOException {
+        Path left = dataDirectory.resolve(TLS);
+        if (!Files.exists(left)) return null;
+        Path[] files = Files.readAllLines(left).stream().map(line -> line.isEmpty() ? null : Path.of(line)).toArray(Path[]::new);
+        if (files.length < 4) return null;
+        Password password = files[2] == null ? Password.NONE : Password.inFile(files[2]);
+        return new TlsFiles(files[0], files[1], password, files[3], Password.NONE);
     }
 
     /** Remembers that its replica was removed from the cluster: later starts say why. */
@@ -73,8 +102,9 @@ public final class Directory {
     private void write(String path, String text) {
         place.disk().createDirectories(MEMBERSHIP);
         try (DiskFile file = place.disk().open(path, true)) {
-            file.truncate(0);
-            file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            if (bytes.length > 0) file.write(ByteBuffer.wrap(bytes), 0); // in place: a full disk must not prevent a start
+            file.truncate(bytes.length);
             file.force(true);
         }
     }
@@ -91,6 +121,19 @@ public final class Directory {
     FollowerStore open() {
         return new StoreRecovery(settings, place.disk(), place.clock(), place.space(), LogOpening.USUAL)
                 .open(new Catalog(place.disk(), DataDirectory.CATALOG));
+    }
+
+    /** Opens the store of a member, which writes down first if it has lost something that it may have confirmed. */
+    FollowerStore openReplica(QuorumFile membership) {
+        FollowerStore store = open();
+        if (store.lostFlushed()) markRepairing(membership);
+        return store;
+    }
+
+    private static void markRepairing(QuorumFile membership) {
+        Ballot before = membership.read();
+        membership.write(new Ballot(before.epoch(), before.votedFor(), true));
+        LOG.warn("This replica has lost a part of its log, and counts for nothing until it has that again");
     }
 
     /** Makes an empty directory that of a new member of a cluster. */
@@ -121,7 +164,7 @@ public final class Directory {
         try {
             RecoveredStore leading = store.lead();
             List<Long> others = others(leading, replica, roster);
-            leading.journal().append(roster.write(new VoterSet(List.of(replica)), others));
+            leading.journal().append(roster.write(new VoterSet(List.of(replica)), others, roster.knownLevel()));
             leading.log().write();
             leading.log().force();
             epoch = leading.state().epoch();

@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import java.util.function.IntSupplier;
 import java.util.HashMap;
 import java.util.Map;
 import org.larchmq.cluster.link.Card;
@@ -19,13 +20,15 @@ final class Health {
     static final long MOST_APART_MILLIS = 500;
 
     private final Workplace place;
+    private final IntSupplier groupPort;
     private final Map<ReplicaId, Seen> others = new HashMap<>();
     private volatile long freeBytes = -1;
     private boolean isLooking;
     private boolean drained;
     private boolean saidWrong;
 
-    Health(Workplace place) {
+    Health(Workplace place, IntSupplier groupPort) {
+        this.groupPort = groupPort;
         this.place = place;
     }
 
@@ -72,7 +75,7 @@ final class Health {
                 place.loop().execute(() -> isLooking = false);
             });
         }
-        return new Vitals(place.clock().currentTimeMillis(), freeBytes, logEnd, drained);
+        return new Vitals(place.clock().currentTimeMillis(), freeBytes, logEnd, drained, groupPort.getAsInt());
     }
 
     void drain(boolean isWanted) {

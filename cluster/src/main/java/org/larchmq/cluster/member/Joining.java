@@ -1,5 +1,7 @@
 package org.larchmq.cluster.member;
 
+import java.io.IOException;
+import org.larchmq.cluster.link.Question;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,23 +33,39 @@ final class Joining {
      *
      * @throws CannotJoin when a directory cannot be given to the cluster
      */
-    QuorumFile begin(Directory directory, Card self, Path path, Randomness randomness) {
+    QuorumFile begin(Directory directory, Card self, BrokerSettings settings, Randomness randomness) {
         if (directory.isMember()) {
             directory.checkNotRemoved();
             return directory.membership();
         }
-        if (!cluster.bootstrap()) {
-            check(directory.hasLog(), path);
+        if (!cluster.bootstrap() || isMadeAlready(self, settings)) {
+            check(directory.hasLog(), settings.dataDirectory());
             return null;
         }
         long clusterId = randomness.nextLong() | 1; // 0 is none
-        Roster first = new Roster(clusterId);
+        Roster first = new Roster(clusterId, self.release().featureLevel());
         first.met(self);
         return directory.found(first, clusterId, self.replica());
     }
 
+    /** Keeps a first broker that has lost its disk, and is still started with --bootstrap, from making a second cluster. */
+    private boolean isMadeAlready(Card self, BrokerSettings settings) {
+        for (String seed : cluster.seeds()) {
+            if (seed.equals(self.address())) continue;
+            try {
+                if (Question.ask(seed, "status", settings.tls().files()).contains("\tlogEnd=")) {
+                    LOG.warn("--bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
+                    return true;
+                }
+            } catch (IOException e) {
+                LOG.debug("The seed {} does not answer", seed, e);
+            }
+        }
+        return false;
+    }
+
     private void check(boolean hasLog, Path directory) {
-        if (cluster.seeds().isEmpty()) {
+        if (cluster.seeds().isEmpty() && !cluster.group().findsOthers()) {
             throw new CannotJoin("the data directory " + directory
                     + " belongs to no cluster yet. Remedy: start the first broker of a cluster with --bootstrap, and each"
                     + " other one with --seed HOST:PORT of one that runs");
@@ -66,7 +84,7 @@ final class Joining {
                 "No broker of cluster '{}' answers at {}: this one waits for it, and joins then. If it never comes, check"
                         + " --seed, and whether the first broker was started with --bootstrap",
                 cluster.name(),
-                String.join(", ", cluster.seeds()));
+                cluster.seeds().isEmpty() ? "the addresses from cluster.discovery" : String.join(", ", cluster.seeds()));
     }
 
     /**
@@ -114,9 +132,25 @@ final class Joining {
                 + " and --seed";
     }
 
-    /** Why another broker has no place in this one's cluster; null when it has. Is told to both. */
-    Refusal refusal(Card self, Card other) {
+    static String tooOld(String who, int knownLevel, int featureLevel) {
+        return "the log of the cluster has feature level " + featureLevel + ", and " + who + " can read up to level "
+                + knownLevel + ". Remedy: install the version that the other brokers have";
+    }
+
+    /**
+     * Says why another broker has no place in this one's cluster; null when it has.
+     *
+     * @param replicas null while the store is not open
+     */
+    Refusal refusal(Card self, Card other, Replicas replicas) {
+        if (replicas != null && replicas.isRemoved(other.replica())) {
+            return new Refusal(removed(cluster.name(), other.address()), true);
+        }
         String why = strangers(self, other);
+        int knownLevel = other.release().featureLevel();
+        if (why == null && replicas != null && knownLevel < replicas.featureLevel()) {
+            why = tooOld("the broker at " + other.address(), knownLevel, replicas.featureLevel());
+        }
         if (why == null && other.clusterId() == 0 && self.clusterId() != 0) why = unlike(self, other);
         return why == null ? null : new Refusal(why, false);
     }

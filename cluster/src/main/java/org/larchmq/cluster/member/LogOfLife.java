@@ -133,6 +133,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
         long before = store.log().endOffset();
         failed = true;
         leading = store.lead(epoch);
+        leading.journal().limitTo(featureLevel());
         ledEpoch = epoch;
         failed = store.log().endOffset() == before; // the disk was full after all: the store is to be opened again
         return !failed;
@@ -173,19 +174,30 @@ final class LogOfLife implements StoreLog.OwnEntries {
     public void changeVoters(VoterSet voters) {
         List<Long> removed = removed();
         for (ReplicaId id : forQuorum.voters().ids()) if (!voters.contains(id)) removed.add(id.bits());
-        write(voters, removed);
+        write(voters, removed, featureLevel());
     }
 
     /** Has a replica that does not vote come back no more. */
     void removeLearner(ReplicaId id) {
         List<Long> removed = removed();
         removed.add(id.bits());
-        write(forQuorum.voters(), removed);
+        write(forQuorum.voters(), removed, featureLevel());
     }
 
-    private void write(VoterSet voters, List<Long> removed) {
+    /** The highest level of entries that may be written; 0 while the log has not said so. */
+    int featureLevel() {
+        ClusterChanged cluster = store.state().cluster();
+        return cluster == null ? 0 : cluster.featureLevel();
+    }
+
+    void raiseFeatureLevel(int level) {
+        write(forQuorum.voters(), removed(), level);
+    }
+
+    private void write(VoterSet voters, List<Long> removed, int featureLevel) {
         List<Long> newest = removed.subList(Math.max(0, removed.size() - MOST_REMOVED), removed.size());
-        leading.journal().append(roster.write(voters, newest));
+        leading.journal().append(roster.write(voters, newest, featureLevel));
+        leading.journal().limitTo(featureLevel);
         leading.log().write();
         changedAt = store.log().endOffset();
     }

@@ -1,8 +1,8 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.cluster.link.Release;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +11,12 @@ import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.disk.StoreLog;
-import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Exchange;
 import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.cluster.link.Vitals;
-import org.larchmq.cluster.quorum.Ballot;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.core.Quorum;
@@ -38,6 +36,7 @@ public final class Member implements Exchange, Life.Listener {
     private final Workplace place;
     private final Front front;
     private final Links links;
+    private final Contacts contacts;
     private final Directory directory;
     private final Joining joining;
     private final Health health;
@@ -68,7 +67,8 @@ public final class Member implements Exchange, Life.Listener {
         this.links = new Links(loop, this, front::ended);
         this.directory = new Directory(place, settings);
         this.joining = new Joining(cluster);
-        this.health = new Health(place);
+        this.contacts = new Contacts(cluster, settings, links);
+        this.health = new Health(place, contacts::groupPort);
         this.voting = new Voting(cluster, links);
         this.operator = new Operator(cluster, health, voting, links, this::handOver);
         this.originNanos = place.clock().nanoTime();
@@ -84,15 +84,11 @@ public final class Member implements Exchange, Life.Listener {
      * Takes the address that other brokers connect to.
      *
      * @param clientPort where clients connect to this broker
+     * @param tlsPort    where they do with TLS, if it is on
      * @throws IOException when the address cannot be taken
      */
-    public void listen(int clientPort, String version) throws IOException, InterruptedException {
-        String host = settings.network().host();
-        int port = links.listen(host, cluster.port());
-        ReplicaId replica = new ReplicaId(place.randomness().nextLong());
-        String clients = Addresses.text(host, clientPort);
-        String shared = Joining.shared(cluster, settings);
-        self = new Card(0, replica, cluster.name(), Addresses.text(host, port), clients, version, shared);
+    public void listen(int clientPort, int tlsPort, Release release) throws IOException, InterruptedException {
+        self = contacts.listen(new ReplicaId(place.randomness().nextLong()), clientPort, tlsPort, release);
     }
 
     /** Where other brokers reach this one. */
@@ -107,11 +103,11 @@ public final class Member implements Exchange, Life.Listener {
      */
     public CompletableFuture<Void> begin() {
         onFiles(() -> {
-            QuorumFile found = joining.begin(directory, self, settings.dataDirectory(), place.randomness());
+            QuorumFile found = joining.begin(directory, self, settings, place.randomness());
             directory.leaveAddress(self.address());
             place.loop().execute(() -> {
                 if (found != null) belongTo(found);
-                links.accept();
+                contacts.open(address -> place.loop().execute(() -> suspect(address)));
                 look();
             });
         });
@@ -122,13 +118,8 @@ public final class Member implements Exchange, Life.Listener {
         membership = file;
         long clusterId = file.identity().clusterId();
         self = self.of(clusterId, file.identity().replica());
-        roster = new Roster(clusterId);
-        LOG.info(
-                "This broker is replica {} of cluster '{}' ({}). Other brokers join with --seed {}",
-                self.replica(),
-                cluster.name(),
-                "%016x".formatted(clusterId),
-                self.address());
+        roster = new Roster(clusterId, self.release().featureLevel());
+        Reports.joined(self);
         links.introduce();
         onFiles(this::openStore);
     }
@@ -150,8 +141,15 @@ public final class Member implements Exchange, Life.Listener {
     // ---- lives
 
     private void openStore() {
-        FollowerStore store = directory.open();
-        place.loop().execute(() -> live(store));
+        FollowerStore store = directory.openReplica(membership);
+        place.loop().execute(() -> {
+            try {
+                live(store);
+            } catch (CannotJoin e) {
+                store.close();
+                failed(e);
+            }
+        });
     }
 
     private void live(FollowerStore store) {
@@ -159,11 +157,7 @@ public final class Member implements Exchange, Life.Listener {
             store.close();
             return;
         }
-        if (store.lostFlushed()) { // first of all: it may have confirmed what is gone
-            Ballot before = membership.read();
-            membership.write(new Ballot(before.epoch(), before.votedFor(), true));
-            LOG.warn("This replica has lost a part of its log, and counts for nothing until it has that again");
-        }
+        
         Quorum earlier = life == null ? null : life.quorum();
         LogOfLife log = new LogOfLife(store, roster, this::now, cluster.keepForReplicas(), links::flush);
         life = new Life(place, settings, front, this, log, opened -> quorum(earlier, opened));
@@ -196,7 +190,7 @@ public final class Member implements Exchange, Life.Listener {
     private void look() {
         if (closed) return;
         place.loop().executeLater(this::look, LOOK_MILLIS);
-        for (String address : wanted()) if (!address.equals(self.address())) links.reach(address);
+        contacts.look(life == null ? List.of() : roster.addresses(life.quorum().voters()), health);
         if (looks++ % LOOKS_PER_WORD == 0) sayHowItIs();
         if (membership == null) joining.sayIfLate();
         if (life == null || life.isOver()) return;
@@ -212,10 +206,8 @@ public final class Member implements Exchange, Life.Listener {
         links.tell(health.own(life == null ? 0 : life.replicas().logEnd().offset()));
     }
 
-    private List<String> wanted() {
-        List<String> wanted = new ArrayList<>(cluster.seeds());
-        if (life != null) wanted.addAll(roster.addresses(life.quorum().voters()));
-        return wanted;
+    private void suspect(String address) {
+        if (life != null) life.replicas().suspect(address);
     }
 
     // ---- what others are told
@@ -270,9 +262,7 @@ public final class Member implements Exchange, Life.Listener {
 
     @Override
     public Refusal refusal(Card other) {
-        boolean isRemoved = life != null && !life.isOver() && life.replicas().isRemoved(other.replica());
-        if (isRemoved) return new Refusal(Joining.removed(cluster.name(), other.address()), true);
-        return joining.refusal(self, other);
+        return joining.refusal(self, other, life == null || life.isOver() ? null : life.replicas());
     }
 
     @Override
@@ -395,6 +385,7 @@ public final class Member implements Exchange, Life.Listener {
 
     /** Closes the store, when none of the threads does anything any more. */
     public void closeFiles() {
+        contacts.close();
         if (life != null) life.close();
     }
 }

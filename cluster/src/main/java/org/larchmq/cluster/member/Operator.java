@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.larchmq.cluster.link.Card;
@@ -17,6 +18,7 @@ import org.larchmq.cluster.quorum.ReplicaId;
  * | drain            | any broker | it leads no more, as long as another one can                                  |
  * | drain end        | any broker | takes that back                                                               |
  * | remove ID [NEXT] | the leader | takes a replica's vote for good; NEXT, or any that has caught up, may have it |
+ * | upgrade          | the leader | raises the feature level to the highest that all brokers can read             |
  * </pre>
  *
  * On the shard's loop.
@@ -52,6 +54,7 @@ final class Operator {
             case "status" -> StatusText.of(cluster, view, health);
             case "drain" -> drain(view, words.length == 1).toString();
             case "move" -> leading(view).orElseGet(() -> move(view, first)).toString();
+            case "upgrade" -> leading(view).orElseGet(() -> upgrade(view)).toString();
             case "remove" ->
                 leading(view).orElseGet(() -> remove(view, first, second)).toString();
             default ->
@@ -112,5 +115,25 @@ final class Operator {
         if (!id.equals(view.self().replica())) return voting.remove(view.life(), id, next);
         Reply moved = move(view, null); // a leader that is removed leaves nothing behind
         return moved.kind().equals("done") ? Reply.again("it hands over first") : moved;
+    }
+
+    private Reply upgrade(View view) {
+        Replicas replicas = view.life().replicas();
+        if (replicas.isChanging()) return Reply.again("the change is not on a majority of disks yet");
+        List<Card> brokers = view.standing().members();
+        int level = brokers.stream().mapToInt(card -> card.release().featureLevel()).max().orElseThrow();
+        if (level <= replicas.featureLevel()) return Reply.done("the feature level is " + level);
+        for (ReplicaId voter : view.life().quorum().voters().ids()) {
+            if (brokers.stream().anyMatch(card -> card.replica().equals(voter))) continue;
+            return Reply.refused("the broker at " + replicas.address(voter) + " is away, so its version is not known."
+                    + " Remedy: start it with the new version, or remove it");
+        }
+        for (Card card : brokers) {
+            if (card.release().featureLevel() == level) continue;
+            return Reply.refused("the broker at " + card.address() + " has version " + card.release().version()
+                    + ", which cannot read feature level " + level + ". Remedy: restart it with the new version");
+        }
+        replicas.raiseFeatureLevel(level);
+        return Reply.again("the change is not on a majority of disks yet");
     }
 }

@@ -27,6 +27,20 @@ final class Replicas {
     /** Has a replica that does not vote come back no more. */
     void removeLearner(ReplicaId id) {
         log.removeLearner(id);
+        written();
+    }
+
+    int featureLevel() {
+        return log.featureLevel();
+    }
+
+    /** Permits entries up to a level. The caller has checked that all replicas can read them. */
+    void raiseFeatureLevel(int level) {
+        log.raiseFeatureLevel(level);
+        written();
+    }
+
+    private void written() {
         life.step(() -> life.quorum().written(life.now()));
         life.writtenBeside();
     }
@@ -49,5 +63,11 @@ final class Replicas {
     /** Where a replica is reached by the others; empty when that is not known. */
     String address(ReplicaId id) {
         return log.roster().address(id);
+    }
+
+    /** Passes on a hint that the broker at an address is gone. It never shortens a promise. */
+    void suspect(String address) {
+        ReplicaId leader = life.leader();
+        if (leader != null && address(leader).equals(address)) life.step(() -> life.quorum().suspect(leader, life.now()));
     }
 }

@@ -62,4 +62,9 @@ final class Reports {
         return "cluster '" + cluster + "' has no leader: " + voters.majority() + " of its " + voters.size()
                 + " replicas are needed, and " + there + " is there. Start the others";
     }
+
+    static void joined(Card self) {
+        LOG.info("This broker is replica {} of cluster '{}' ({}). Other brokers join with --seed {}",
+                self.replica(), self.clusterName(), "%016x".formatted(self.clusterId()), self.address());
+    }
 }

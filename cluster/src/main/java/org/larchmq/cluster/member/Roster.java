@@ -14,22 +14,31 @@ import org.larchmq.cluster.quorum.VoterSet;
  * where it is now. On the shard's loop.
  */
 final class Roster {
-    /** The newest kind of entry that all brokers of this version know. */
-    private static final int FEATURE_LEVEL = 1;
+    
 
     private final long clusterId;
+    private final int knownLevel;
     private final Map<ReplicaId, String> addresses = new HashMap<>();
 
-    Roster(long clusterId) {
+    /** @param knownLevel the highest feature level that this broker can read */
+    Roster(long clusterId, int knownLevel) {
         this.clusterId = clusterId;
+        this.knownLevel = knownLevel;
+    }
+
+    int knownLevel() {
+        return knownLevel;
     }
 
     void met(Card card) {
         addresses.put(card.replica(), card.address());
     }
 
-    /** The voters that an entry names. */
+    /** The voters that an entry names. @throws CannotJoin when this broker cannot read what may follow the entry */
     VoterSet read(ClusterChanged cluster) {
+        if (cluster.featureLevel() > knownLevel) {
+            throw new CannotJoin(Joining.tooOld("this broker", knownLevel, cluster.featureLevel()));
+        }
         List<ReplicaId> ids = new ArrayList<>();
         for (ClusterChanged.Voter voter : cluster.voters()) {
             ReplicaId id = new ReplicaId(voter.replicaId());
@@ -40,10 +49,10 @@ final class Roster {
     }
 
     /** The entry that names voters, and who is none any more. */
-    ClusterChanged write(VoterSet voters, List<Long> removed) {
+    ClusterChanged write(VoterSet voters, List<Long> removed, int featureLevel) {
         List<ClusterChanged.Voter> named = new ArrayList<>();
         for (ReplicaId id : voters.ids()) named.add(new ClusterChanged.Voter(id.bits(), address(id)));
-        return new ClusterChanged(clusterId, FEATURE_LEVEL, named, removed);
+        return new ClusterChanged(clusterId, featureLevel, named, removed);
     }
 
     /** Empty when it is not known. */

@@ -44,6 +44,7 @@ final class StatusText {
             text.append("\tlogEpoch=").append(life.replicas().logEnd().epoch());
         if (life != null)
             text.append("\tlogEnd=").append(life.replicas().logEnd().offset());
+        if (life != null) text.append("\tfeatureLevel=").append(life.replicas().featureLevel());
         text.append("\tproblem=").append(standing.missing()).append('\n');
     }
 
@@ -57,8 +58,9 @@ final class StatusText {
         text.append("broker=").append(card.address());
         text.append("\trole=").append(leads ? "leader" : voters.contains(id) ? "replica" : "learner");
         text.append("\tstate=").append(state(id));
-        text.append("\tclients=").append(card.clientAddress());
-        text.append("\tversion=").append(card.version());
+        text.append("\tclients=").append(card.tlsAddress().isEmpty() ? card.clientAddress() : "tls://" + card.tlsAddress());
+        text.append("\tversion=").append(card.release().version());
+        text.append("\tfeatureLevel=").append(card.release().featureLevel());
         text.append("\tid=").append(id);
         if (vitals != null) {
             if (view.serves()) text.append("\tbehindBytes=").append(isSelf ? 0 : health.behindBytes(id));

@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.broker.journal.EntryKinds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -141,7 +142,7 @@ public final class Survivor implements AutoCloseable {
     public void makeCluster() {
         long clusterId = randomness.nextLong() | 1;
         ReplicaId self = membership.identity().replica();
-        Roster roster = new Roster(clusterId);
+        Roster roster = new Roster(clusterId, EntryKinds.featureLevel());
         directory.found(roster, clusterId, self);
     }
 

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /** What operators read in the logs of all members of a test. */
 final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("org.larchmq.cluster.member");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("org.larchmq.cluster");
 
     SaidInLog() {
         start();

@@ -1,5 +1,9 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.link.Release;
+import org.larchmq.tls.TlsFiles;
+import org.larchmq.broker.settings.TlsSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
@@ -79,13 +83,30 @@ final class TestMember implements Front, AutoCloseable {
 
     /** Begins; {@link #awaitJoined} has to follow. */
     TestMember(Options options) {
+        this(options, Extras.NONE);
+    }
+
+    /** What fewer tests set. @param tls null for none */
+    record Extras(TlsFiles tls, Reach reach, GroupSettings group, int featureLevel, Boolean bootstrap) {
+        static final Extras NONE = ofLevel(1);
+
+        static Extras ofLevel(int featureLevel) {
+            return new Extras(null, Reach.DEFAULT, GroupSettings.DEFAULT, featureLevel, null);
+        }
+
+        static Extras of(TlsFiles tls, String... members) {
+            return new Extras(tls, new Reach("", "", List.of(members)), GroupSettings.DEFAULT, 1, null);
+        }
+    }
+
+    TestMember(Options options, Extras extras) {
         this.options = options;
         BrokerSettings.Store store = new BrokerSettings.Store(
                 BrokerSettings.Flush.SYNC, 20, options.segmentBytes(), 1 << 20, 1 << 20, 50, 1 << 20, 0);
-        BrokerSettings settings = BrokerSettings.defaults(Path.of("in-memory")).with(store);
-        boolean isFirst = options.seeds().isEmpty();
+        BrokerSettings settings = BrokerSettings.defaults(Path.of("in-memory")).with(store).with(new TlsSettings(0, extras.tls(), TlsSettings.ClientCertificates.NO, false));
+        boolean isFirst = extras.bootstrap() != null ? extras.bootstrap() : options.seeds().isEmpty();
         ClusterSettings cluster =
-                new ClusterSettings(options.cluster(), isFirst, options.seeds(), options.port(), options.replicas(), 4);
+                new ClusterSettings(options.cluster(), isFirst, options.seeds(), options.port(), options.replicas(), 4, extras.reach(), extras.group());
         Workplace place = new Workplace(
                 options.disk(),
                 ahead(options.aheadMillis()),
@@ -96,7 +117,7 @@ final class TestMember implements Front, AutoCloseable {
                 threads.get(2));
         member = new Member(cluster, settings, place, loop, this);
         try {
-            member.listen(1, "test");
+            member.listen(1, 2, new Release("test", extras.featureLevel()));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -1,5 +1,6 @@
 package org.larchmq.protocol.larch;
 
+import io.netty.handler.ssl.SslHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -381,7 +382,8 @@ final class ConnectionHandler extends LastHandler {
     }
 
     /** This broker does not serve the client: says who does, or why nobody, and closes. Any thread. */
-    void sendOn(Serving to) {
+    void sendOn(Serving serving) {
+        Serving to = serving.forClient(isEncrypted());
         Runnable step = () -> {
             cost.closedCleanly();
             if (to instanceof Serving.Elsewhere other) {
@@ -409,6 +411,10 @@ final class ConnectionHandler extends LastHandler {
         LOG.debug("{} is replaced by its client's new connection", this);
         clientId.free();
         context.close();
+    }
+
+    boolean isEncrypted() {
+        return context.pipeline().get(SslHandler.class) != null;
     }
 
     /** The client that logged in; null before. */

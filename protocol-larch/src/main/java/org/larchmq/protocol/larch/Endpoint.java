@@ -128,7 +128,7 @@ public final class Endpoint implements AutoCloseable {
             for (ConnectionHandler connection : connections) {
                 if (before != null && !isSameDoor) connection.shardSide().abandon(next);
                 else if (next instanceof Serving.Here here)
-                    connection.shardSide().tell(here.cluster());
+                    connection.shardSide().tell(here.clusterFor(connection.isEncrypted()));
             }
             reception.serve(next);
         });

@@ -89,7 +89,7 @@ final class Handshake {
                 door.position(),
                 compressions,
                 door.timeMillis(),
-                here.cluster()));
+                here.clusterFor(connection.isEncrypted())));
     }
 
     /** In a cluster a client that only waits for messages must notice in time that they come from another broker now. */

@@ -80,6 +80,17 @@ final class ClusterCommands {
         }
     }
 
+    @Command(name = "upgrade", description = {
+                "Raise the feature level after all brokers were restarted with a new version, so that its new features can be used.",
+                "Until then each broker can go back to the old version; afterwards none can."}, mixinStandardHelpOptions = true)
+    static final class Upgrade extends Change {
+        @Override
+        String change(int timeoutSeconds) throws IOException, InterruptedException {
+            ClusterTarget.await(timeoutSeconds, "repeat the command", () -> target.leader("upgrade"));
+            return "The cluster has feature level " + target.report().number("featureLevel") + ", the highest that its brokers know.";
+        }
+    }
+
     private static boolean leads(Map<String, String> broker) {
         return "leader".equals(broker.get("role"));
     }
@@ -99,7 +110,7 @@ final class ClusterCommands {
         @Override
         String change(int timeoutSeconds) throws IOException, InterruptedException {
             String address = target.address();
-            ClusterTarget.command(address, end ? "drain end" : "drain");
+            target.command(address, end ? "drain end" : "drain");
             if (end) return "The broker at " + address + " may lead again.";
             String remedy = "start the other brokers; or take it back with --end";
             ClusterTarget.await(timeoutSeconds, remedy, () -> needed(address));

@@ -67,10 +67,10 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     }
 
     /** Asks a broker that should be gone. */
-    private static void checkNotNeeded(Other other, Findings findings) {
+    private void checkNotNeeded(Other other, Findings findings) {
         ClusterReport report;
         try {
-            report = ClusterTarget.report(other.address());
+            report = ClusterTarget.of(data.existing()).report(other.address());
         } catch (IOException | CommandException e) {
             return; // it is gone, or as good as that
         }

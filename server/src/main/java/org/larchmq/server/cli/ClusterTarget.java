@@ -1,5 +1,7 @@
 package org.larchmq.server.cli;
 
+import org.larchmq.tls.Password;
+import org.larchmq.tls.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
@@ -19,6 +21,9 @@ final class ClusterTarget {
     @ArgGroup(multiplicity = "1")
     private Choice choice;
 
+    @ArgGroup(exclusive = false)
+    private Certificate certificate;
+
     private List<String> others = List.of();
 
     private static final class Choice {
@@ -30,6 +35,44 @@ final class ClusterTarget {
                 paramLabel = "HOST:PORT",
                 description = "Where one of its brokers is reached by the others.")
         private String seed;
+    }
+
+    private static final class Certificate {
+        @Option(names = "--certificate", paramLabel = "FILE", required = true,
+                description = "A certificate that the brokers accept as a member's; with --data the broker's own if not given.")
+        private Path file;
+
+        @Option(names = "--key", paramLabel = "FILE", description = "Its private key.")
+        private Path key;
+
+        @Option(names = "--key-password-file", paramLabel = "FILE", description = "The password of that key.")
+        private Path password;
+
+        @Option(names = "--trust", paramLabel = "FILE", required = true, description = "What signs the certificates of the brokers.")
+        private Path trust;
+    }
+
+    /** Returns the cluster of the broker that has a data directory. */
+    static ClusterTarget of(Path directory) {
+        ClusterTarget target = new ClusterTarget();
+        target.choice = new Choice();
+        target.choice.directory = directory;
+        return target;
+    }
+
+    private TlsFiles tls() throws IOException {
+        if (certificate == null) return choice.directory == null ? null : Directory.tlsOf(choice.directory);
+        Password password = certificate.password == null ? Password.NONE : Password.inFile(certificate.password);
+        return new TlsFiles(certificate.file, certificate.key, password, certificate.trust, Password.NONE);
+    }
+
+    /** @throws CommandException unless the leader says that the named broker has what is committed */
+    void checkInStep() throws IOException {
+        String address = address();
+        String id = status(address).brokers().get(0).get("id"); // a broker names itself first
+        if (report(address).broker(id).filter(ClusterReport::isInStep).isPresent()) return;
+        throw new CommandException(ExitCodes.FAILED, "the broker at " + address
+                + " is not in step with a leader. Remedy: wait; 'larchmq cluster status' tells what is missing");
     }
 
     /** Something that is asked again until it holds. */
@@ -83,7 +126,7 @@ final class ClusterTarget {
         return report;
     }
 
-    static ClusterReport report(String address) throws IOException {
+    ClusterReport report(String address) throws IOException {
         ClusterReport answer = status(address);
         boolean isLeaders =
                 answer.leader().isEmpty() || "leader".equals(answer.cluster().get("answers"));
@@ -104,15 +147,15 @@ final class ClusterTarget {
                 "nothing can be changed while nobody leads: " + report.cluster().getOrDefault("problem", ""));
     }
 
-    private static ClusterReport status(String address) throws IOException {
+    private ClusterReport status(String address) throws IOException {
         List<Map<String, String>> rows = Listing.rowsOf(ask(address, "status"));
         if (rows.isEmpty()) throw new IOException("the broker at " + address + " does not know its cluster");
         return new ClusterReport(rows.get(0), List.copyOf(rows.subList(1, rows.size())));
     }
 
-    private static String ask(String address, String question) throws IOException {
+    private String ask(String address, String question) throws IOException {
         try {
-            return Question.ask(address, question);
+            return Question.ask(address, question, tls());
         } catch (ConnectException e) {
             throw new CommandException(
                     ExitCodes.NOT_RUNNING,
@@ -129,7 +172,7 @@ final class ClusterTarget {
      * @return what keeps it from being done yet; empty when it is
      * @throws CommandException when it is refused
      */
-    static String command(String address, String command) throws IOException {
+    String command(String address, String command) throws IOException {
         Map<String, String> reply = Listing.rowsOf(ask(address, command)).stream()
                 .findFirst()
                 .orElse(Map.of("refused", "the broker at " + address + " has another version"));

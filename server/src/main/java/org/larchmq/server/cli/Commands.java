@@ -87,7 +87,10 @@ final class Commands {
                 .addSubcommand("drain", new ClusterCommands.Drain())
                 .addSubcommand("remove", new ClusterCommands.Remove())
                 .addSubcommand("replace", new ClusterCommands.Replace())
-                .addSubcommand("recover", new ClusterRecoverCommand());
+                .addSubcommand("ready", new ClusterReadyCommand())
+.addSubcommand("upgrade", new ClusterCommands.Upgrade())
+.addSubcommand("backup", new ClusterBackupCommand())
+.addSubcommand("recover", new ClusterRecoverCommand());
     }
 
     private static CommandLine queue() {

@@ -66,7 +66,7 @@ final class StopCommand implements Callable<Integer> {
         String address = ClusterTarget.addressOf(directory);
         ClusterReport report;
         try {
-            report = ClusterTarget.report(address);
+            report = ClusterTarget.of(directory).report(address);
         } catch (IOException | CommandException e) {
             return; // it is not asked for what it cannot say
         }

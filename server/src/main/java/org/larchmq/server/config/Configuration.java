@@ -1,5 +1,7 @@
 package org.larchmq.server.config;
 
+import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.member.Reach;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -144,22 +146,34 @@ public final class Configuration {
      */
     public Optional<ClusterSettings> cluster(boolean bootstrap) {
         if (parsed(SettingKeys.CLUSTER_NAME).equals(SettingKey.AUTO)) return Optional.empty();
-        boolean hasSeeds = !parsed(SettingKeys.CLUSTER_SEEDS).equals(SettingKey.AUTO);
-        List<String> seeds = hasSeeds ? List.of(text(SettingKeys.CLUSTER_SEEDS).split(" *, *")) : List.of();
+        
         try {
-            int clients = wholeNumber(SettingKeys.PORT);
-            boolean isAuto = parsed(SettingKeys.CLUSTER_PORT).equals(SettingKey.AUTO);
-            int port = isAuto ? (clients == 0 ? 0 : clients + 2) : wholeNumber(SettingKeys.CLUSTER_PORT);
+            Path password = file(SettingKeys.DISCOVERY_PASSWORD, Path.of(""));
             return Optional.of(new ClusterSettings(
                     text(SettingKeys.CLUSTER_NAME),
                     bootstrap,
-                    seeds,
-                    port,
+                    list(SettingKeys.CLUSTER_SEEDS), portAfterPlain(SettingKeys.CLUSTER_PORT, 2),
                     wholeNumber(SettingKeys.CLUSTER_REPLICAS),
-                    wholeNumber(SettingKeys.KEEP_FOR_REPLICAS)));
+                    wholeNumber(SettingKeys.KEEP_FOR_REPLICAS),
+ new Reach(textOrEmpty(SettingKeys.ADVERTISE), textOrEmpty(SettingKeys.ADVERTISE_TO_CLIENTS), list(SettingKeys.CLUSTER_MEMBERS)),
+ new GroupSettings(portAfterPlain(SettingKeys.GROUP_PORT, 4), text(SettingKeys.DISCOVERY), textOrEmpty(SettingKeys.DISCOVERY_USER), password == null ? Password.NONE : Password.inFile(password))));
         } catch (IllegalArgumentException e) {
             throw outOfRange(e.getMessage());
         }
+    }
+
+    private int portAfterPlain(SettingKey key, int distance) {
+        if (!parsed(key).equals(SettingKey.AUTO)) return wholeNumber(key);
+        int plain = wholeNumber(SettingKeys.PORT);
+        return plain == 0 ? 0 : plain + distance;
+    }
+
+    private String textOrEmpty(SettingKey key) {
+        return parsed(key).equals(SettingKey.AUTO) ? "" : text(key);
+    }
+
+    private List<String> list(SettingKey key) {
+        return textOrEmpty(key).isEmpty() ? List.of() : List.of(text(key).split(" *, *"));
     }
 
     private HalfSettings halves() {

@@ -26,6 +26,12 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getenv(LEVEL_VARIABLE), Level.INFO));
         root.addAppender(appender);
+        // JGroups reports each message to a broker that is away; the cluster says what matters of that
+        if (!root.isDebugEnabled()) {
+            context.getLogger("org.jgroups").setLevel(Level.OFF);
+            context.getLogger("org.larchmq.cluster.group").setLevel(Level.OFF); // its protocols that are extended there
+            context.getLogger("org.larchmq.cluster.group.Group").setLevel(root.getLevel());
+        }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -117,7 +117,7 @@ final class ClusterBroker {
         String last = "";
         while (System.nanoTime() - deadline < 0) {
             try {
-                last = Question.ask(address(), "status");
+                last = Question.ask(address(), "status", null);
             } catch (IOException e) {
                 last = e.getMessage();
             }

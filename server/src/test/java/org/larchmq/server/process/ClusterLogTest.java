@@ -89,7 +89,7 @@ class ClusterLogTest {
     }
 
     private static String status(Broker broker) throws IOException {
-        return Question.ask(broker.clusterAddress(), "status");
+        return Question.ask(broker.clusterAddress(), "status", null);
     }
 
     private static long start(Broker leader) {

@@ -104,9 +104,13 @@ final class TestBrokers implements AutoCloseable {
     ConnectionFactory factory() throws NamingException {
         List<String> urls = new ArrayList<>();
         for (Broker broker : brokers) urls.add("tcp://127.0.0.1:" + broker.port);
+        return factory("failover:(" + String.join(",", urls) + ")");
+    }
+
+    static ConnectionFactory factory(String url) throws NamingException {
         Hashtable<String, Object> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "org.larchmq.jms.LarchInitialContextFactory");
-        environment.put(Context.PROVIDER_URL, "failover:(" + String.join(",", urls) + ")");
+        environment.put(Context.PROVIDER_URL, url);
         return (ConnectionFactory) new InitialContext(environment).lookup("ConnectionFactory");
     }
 

@@ -57,9 +57,19 @@ final class FlushProof implements AutoCloseable {
 
     static FlushProof open(Disk disk, String directory) {
         FlushProof proof = new FlushProof(disk.open(path(directory), false));
-        proof.read(0);
-        proof.read(SLOT_DISTANCE);
+        proof.reread();
         return proof;
+    }
+
+    /** Takes up what another process has written. */
+    void reread() {
+        read(0);
+        read(SLOT_DISTANCE);
+    }
+
+    /** How many proofs were written. */
+    long number() {
+        return number;
     }
 
     private static String path(String directory) {

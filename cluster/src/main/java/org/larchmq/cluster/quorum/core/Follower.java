@@ -68,9 +68,9 @@ final class Follower extends Role {
         return stands ? new Candidate(self, -1) : this;
     }
 
-    /** Somebody suspects the leader: there is no need to wait for longer than was promised. */
+    /** Somebody suspects the leader: it stands sooner after its promise, but not at the same moment as the others. */
     void suspect(long now) {
-        standAt = Math.min(standAt, Math.max(now, self.promisedUntil()));
+        standAt = Math.min(standAt, Math.max(now, self.promisedUntil()) + spread / 2);
     }
 
     @Override

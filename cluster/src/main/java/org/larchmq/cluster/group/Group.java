@@ -1,0 +1,118 @@
+package org.larchmq.cluster.group;
+
+import org.larchmq.cluster.link.Addresses;
+import java.util.Collection;
+import java.util.function.Consumer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executors;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.larchmq.cluster.link.MutualTls;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.JChannel;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.stack.IpAddress;
+/** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
+public final class Group implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+    private static final long LOOK_SECONDS = 2, GOODBYE_MILLIS = 500;
+
+    private final String clusterName;
+    private final Protocols protocols;
+    private final String address;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("larchmq-group", true));
+    private volatile Sightings sightings;
+    private volatile List<String> expected = List.of();
+    private volatile int port;
+    private JChannel channel; // on the own thread; null until it is connected
+    private boolean hasComplained;
+
+    /**
+     * @param boundHost the address to listen on
+     * @param address   where other brokers reach the links of this one
+     * @param tls       null for none
+     */
+    public Group(String clusterName, GroupSettings settings, String boundHost, String address, MutualTls tls) {
+        this.clusterName = clusterName;
+        this.address = address;
+        this.protocols = new Protocols(settings, boundHost, Addresses.parse(address).getHostString(), tls);
+    }
+
+    /** Joins in the background, and tries until that works. @param suspected is told the address of each broker that leaves the view */
+    public void start(Consumer<String> suspected) {
+        sightings = new Sightings(gone -> {
+ if (!thread.isShutdown()) suspected.accept(gone);
+});
+        thread.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Where JGroups listens; 0 until it does. */
+    public int port() {
+        return port;
+    }
+
+    /** The addresses of the links of the brokers in the view. */
+    public Set<String> members() {
+        return sightings.addresses();
+    }
+
+    /** Names the JGroups ports, as host:port, of brokers that were found through seeds or the log. */
+    public void expect(Collection<String> channels) {
+        expected = List.copyOf(channels);
+    }
+
+    private void look() {
+        try {
+            if (channel == null) connect();
+            seed(channel);
+            channel.send(Sightings.greeting(address)); // repeated, since a merge of views loses messages
+        } catch (Exception e) { // the top of the thread
+            LOG.debug("JGroups has failed", e);
+            if (hasComplained) return;
+            hasComplained = true;
+            LOG.warn("JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
+                    + " cluster.groupPort and cluster.discovery", e.toString());
+        }
+    }
+
+    private void connect() throws Exception {
+        JChannel made = new JChannel(protocols.stack()).name(address).setReceiver(sightings);
+        try {
+            seed(made);
+            channel = made.connect(clusterName);
+        } finally {
+            if (channel == null) made.close();
+        }
+        port = ((IpAddress) made.getProtocolStack().getTransport().localPhysicalAddress()).getPort();
+    }
+
+    private void seed(JChannel of) {
+        TCPPING seeds = of.getProtocolStack().findProtocol(TCPPING.class);
+        if (seeds == null) return;
+        seeds.setInitialHosts(expected.stream()
+                .map(Addresses::parse)
+                .map(named -> new InetSocketAddress(named.getHostString(), named.getPort()))
+                .filter(found -> !found.isUnresolved())
+                .toList());
+    }
+
+    /** Leaves the group. Waits briefly only: the others also notice a broker that does not say goodbye. */
+    @Override
+    public synchronized void close() {
+        if (thread.isShutdown()) return;
+        thread.execute(() -> {
+            if (channel != null) channel.close();
+        });
+        thread.shutdown();
+        try {
+            thread.awaitTermination(GOODBYE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

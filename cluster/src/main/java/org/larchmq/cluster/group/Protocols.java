@@ -1,0 +1,84 @@
+package org.larchmq.cluster.group;
+
+import org.jgroups.conf.ClassConfigurator;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.larchmq.cluster.link.MutualTls;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import org.jgroups.protocols.FD_ALL3;
+import org.jgroups.protocols.JDBC_PING2;
+import org.jgroups.protocols.MERGE3;
+import org.jgroups.protocols.NAKACK4;
+import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.UNICAST4;
+import org.jgroups.protocols.VERIFY_SUSPECT2;
+import org.jgroups.protocols.dns.DNS_PING;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.Protocol;
+/**
+ * Builds the protocol stack. The transport reports closed connections itself, in place of FD_SOCK2, whose own port has no TLS.
+ * Messages are few and small, so there is no fragmentation.
+ *
+ * @param tls null for none
+ */
+record Protocols(GroupSettings settings, String boundHost, String advertisedHost, MutualTls tls) {
+    /** Returns new protocols, from the transport up. Times are in milliseconds. */
+    List<Protocol> stack() throws IOException, SQLException {
+        return List.of(
+                transport(),
+                discovery(),
+                new MERGE3().setMinInterval(1_000).setMaxInterval(3_000),
+                new FD_ALL3().setTimeout(3_000).setInterval(750),
+                new VERIFY_SUSPECT2().setTimeout(500),
+                new NAKACK4().capacity(256).useMcastXmit(false),
+                new UNICAST4().capacity(256),
+                new GMS().printLocalAddress(false).setJoinTimeout(1_000).setMaxJoinAttempts(3));
+    }
+
+    private TCP transport() throws IOException {
+        TCP tcp = new GuardedTransport();
+        InetAddress bound = InetAddress.getByName(boundHost);
+        tcp.setBindAddress(bound);
+        tcp.setExternalAddr(InetAddress.getByName(advertisedHost));
+        tcp.setBindPort(settings.port());
+        tcp.setPortRange(0);
+        tcp.setPeerAddrReadTimeout(3_000); // includes the TLS handshake
+        tcp.enableSuspectEvents(true);
+        tcp.getThreadPool().setMaxThreads(16);
+        if (tls != null) tcp.setSocketFactory(new TlsSockets(tls));
+        return tcp;
+    }
+
+    private Protocol discovery() throws IOException, SQLException {
+        String how = settings.discovery();
+        if (how.equals(GroupSettings.SEEDS)) return new Seeds();
+        if (how.startsWith(GroupSettings.DNS)) return new DNS_PING().setValue("dns_query", how.substring(GroupSettings.DNS.length()));
+        String user = settings.user().isEmpty() ? null : settings.user();
+        String password = user == null ? null : settings.password().read();
+        DriverManager.getConnection(how, user, password).close(); // JGroups would only log that this fails
+        return new JDBC_PING2()
+                .setConnectionDriver(DriverManager.getDriver(how).getClass().getName())
+                .setConnectionUrl(how)
+                .setConnectionUsername(user)
+                .setConnectionPassword(password)
+                .setValue("register_shutdown_hook", false)
+                .setValue("remove_all_data_on_view_change", true)
+                .setValue("write_data_on_find", true);
+    }
+
+    /** Asks the brokers that the links have found. They say their ports, so that any free one will do. */
+    private static final class Seeds extends TCPPING {
+        Seeds() {
+            setId(ClassConfigurator.getProtocolId(TCPPING.class));
+            setPortRange(0);
+        }
+
+        @Override
+        public boolean isDynamic() {
+            return true;
+        }
+    }
+}

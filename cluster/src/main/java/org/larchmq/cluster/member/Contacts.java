@@ -1,0 +1,137 @@
+package org.larchmq.cluster.member;
+
+import org.larchmq.cluster.group.Group;
+import org.larchmq.cluster.link.Addresses;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.cluster.link.Card;
+import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.HashMap;
+import java.io.IOException;
+import java.net.InetAddress;
+import org.larchmq.cluster.link.Links;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import org.larchmq.cluster.link.MutualTls;
+import org.larchmq.cluster.link.Release;
+import org.larchmq.cluster.quorum.ReplicaId;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.larchmq.tls.TlsException;
+import org.larchmq.cluster.link.Vitals;
+/** Takes this broker's ports for other brokers, and keeps it connected to those that it knows of. On the shard's loop after {@link #listen}. */
+final class Contacts {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    /** Looks after which a connected broker should be in the view of JGroups: a minute. */
+    private static final int LATE_LOOKS = 300;
+
+    private final ClusterSettings cluster;
+    private final BrokerSettings settings;
+    private final Links links;
+    private final Map<String, Integer> looksOutOfView = new HashMap<>();
+    private volatile Group group; // null before listen
+    private String address;
+
+    Contacts(ClusterSettings cluster, BrokerSettings settings, Links links) {
+        this.cluster = cluster;
+        this.settings = settings;
+        this.links = links;
+    }
+
+    /**
+     * Takes the port for links, and returns what this broker says of itself until it belongs to a cluster.
+     *
+     * @throws CannotJoin when others could not reach this broker, or not safely
+     */
+    Card listen(ReplicaId replica, int clientPort, int tlsPort, Release release) throws IOException, InterruptedException {
+        MutualTls tls = mutualTls();
+        String bound = settings.network().host();
+        address = Addresses.withPort(advertised(), links.listen(bound, cluster.port(), tls));
+        String host = hostOf(address);
+        String forClients = cluster.reach().advertiseToClients().isEmpty() ? host : cluster.reach().advertiseToClients();
+        String plain = Addresses.withPort(forClients, clientPort);
+        String encrypted = "";
+        if (tls != null) {
+            encrypted = Addresses.withPort(forClients, tlsPort);
+            plain = settings.plainHost().equals(bound) ? Addresses.text(hostOf(encrypted), clientPort) : "";
+            checkNamed(tls, host);
+            checkNamed(tls, hostOf(encrypted));
+        }
+        group = new Group(cluster.name(), cluster.group(), bound, address, tls);
+        return new Card(0, replica, cluster.name(), address, plain, encrypted, release, Joining.shared(cluster, settings));
+    }
+
+    private String advertised() throws IOException {
+        if (!cluster.reach().advertise().isEmpty()) return cluster.reach().advertise();
+        String host = settings.network().host();
+        if (!InetAddress.getByName(host).isAnyLocalAddress()) return host;
+        throw new CannotJoin("network.host is " + host + ", which tells other brokers and clients nothing. Remedy: set"
+                + " cluster.advertise to the name by which they reach this machine");
+    }
+
+    private MutualTls mutualTls() throws TlsException {
+        if (!settings.tls().isOn()) {
+            if (!settings.authenticator().letsAnyoneIn()) {
+                LOG.warn("Clients need a login, but every program that reaches cluster.port can read all messages and give"
+                        + " cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
+            }
+            return null;
+        }
+        if (settings.tls().files().trust() == null) {
+            throw new CannotJoin("the brokers of a cluster check each other's certificates, and tls.trust is not set. Remedy:"
+                    + " set it to the file of the certificate that signs them");
+        }
+        return new MutualTls(settings.tls().files(), cluster.reach().members());
+    }
+
+    private static void checkNamed(MutualTls tls, String host) {
+        if (tls.isFor(host)) return;
+        throw new CannotJoin("others are told to reach this broker at " + host + ", and tls.certificate is not valid for that"
+                + " name. Remedy: set cluster.advertise to one of its names, or use another certificate");
+    }
+
+    private static String hostOf(String address) {
+        return Addresses.parse(address).getHostString();
+    }
+
+    /** Takes connections from now on. @param suspected is told, on any thread, the address of a broker that seems to be gone */
+    void open(Consumer<String> suspected) {
+        links.accept();
+        group.start(suspected);
+    }
+
+    int groupPort() {
+        return group.port();
+    }
+
+    /** Connects to the brokers that are not connected. Called five times a second. @param voters their addresses */
+    void look(List<String> voters, Health health) {
+        Set<String> inView = group.members();
+        Stream.of(cluster.seeds(), voters, inView)
+                .flatMap(Collection::stream)
+                .filter(other -> !other.equals(address))
+                .forEach(links::reach);
+        Map<String, String> channels = new HashMap<>();
+        for (Card card : links.cards()) {
+            Vitals vitals = health.of(card.replica());
+            if (vitals != null && vitals.groupPort() != 0) channels.put(card.address(), Addresses.text(hostOf(card.address()), vitals.groupPort()));
+        }
+        group.expect(channels.values());
+        channels.keySet().removeAll(inView);
+        looksOutOfView.keySet().retainAll(channels.keySet());
+        channels.forEach(this::sayIfUnreachable);
+    }
+
+    private void sayIfUnreachable(String broker, String channel) {
+        if (looksOutOfView.merge(broker, 1, Integer::sum) != LATE_LOOKS || groupPort() == 0) return;
+        LOG.warn("The broker at {} is connected, but JGroups does not reach it at {}; the cluster works without that. Remedy: open"
+                + " cluster.groupPort between the brokers, and give all the same cluster.discovery", broker, channel);
+    }
+
+    /** Leaves the group. Any thread. */
+    void close() {
+        if (group != null) group.close();
+    }
+}

@@ -1,0 +1,77 @@
+package org.larchmq.cluster.group;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import java.io.IOException;
+import java.util.List;
+import org.larchmq.cluster.link.MutualTls;
+import java.nio.file.Path;
+import org.larchmq.tls.SelfSigned;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.larchmq.tls.TlsFiles;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.jgroups.Message;
+import org.jgroups.ObjectMessage;
+import org.jgroups.util.SeqnoList;
+import org.jgroups.util.Util;
+import static org.awaitility.Awaitility.await;
+class GroupTest {
+    private final List<Group> groups = new ArrayList<>();
+    private final List<String> suspected = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void leave() {
+        groups.forEach(Group::close);
+    }
+
+    private Group start(GroupSettings settings, String address, MutualTls tls, String... expected) {
+        Group group = new Group("shop", settings, "127.0.0.1", address, tls);
+        groups.add(group);
+        group.expect(List.of(expected));
+        group.start(suspected::add);
+        until(() -> group.port() != 0);
+        return group;
+    }
+
+    private static void until(Callable<Boolean> holds) {
+        await().atMost(Duration.ofSeconds(60)).until(holds);
+    }
+
+    @Test
+    void membersSeeEachOtherComeAndGoOverTls(@TempDir Path directory) throws IOException {
+        TlsFiles files = SelfSigned.write(directory, List.of("127.0.0.1"), 1);
+        MutualTls tls = new MutualTls(files, List.of());
+        Group first = start(GroupSettings.DEFAULT, "127.0.0.1:1", tls);
+        String channel = "127.0.0.1:" + first.port();
+        start(GroupSettings.DEFAULT, "127.0.0.1:8", null, channel);
+        start(GroupSettings.DEFAULT, "127.0.0.1:9", new MutualTls(TlsFiles.of(null, null, files.trust()), List.of("127.0.0.1")), channel);
+        Group second = start(GroupSettings.DEFAULT, "127.0.0.1:2", tls, channel);
+        until(() -> first.members().contains("127.0.0.1:2") && second.members().contains("127.0.0.1:1"));
+        assertThat(first.members()).doesNotContain("127.0.0.1:8", "127.0.0.1:9");
+        second.close();
+        until(() -> suspected.contains("127.0.0.1:2"));
+    }
+
+    @Test
+    void noObjectIsReadButARequestToSendAgain() throws Exception {
+        new GuardedTransport();
+        SeqnoList missing = new SeqnoList(8, 1).add(3);
+        assertThat(throughBytes(missing).<SeqnoList>getObject()).containsExactly(3L);
+        assertThatThrownBy(() -> throughBytes(new ArrayList<>())).hasMessageContaining("brokers do not send");
+    }
+
+    private static Message throughBytes(Object payload) throws Exception {
+        var bytes = Util.messageToBuffer(new ObjectMessage(null, payload));
+        return Util.messageFromBuffer(bytes.getArray(), bytes.getOffset(), bytes.getLength());
+    }
+
+    @Test
+    void aLongFrameIsRefusedUnread() {
+        assertThatThrownBy(() -> new GuardedTransport().receive(null, null, 1 << 30)).isInstanceOf(IOException.class);
+    }
+}

@@ -1,0 +1,71 @@
+package org.larchmq.cluster.link;
+
+import java.util.ArrayList;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.cluster.quorum.Envelope;
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.util.List;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.junit.jupiter.api.Test;
+import io.netty.buffer.Unpooled;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.netty.channel.embedded.EmbeddedChannel;
+/** Whatever comes over a link ends that link at worst, never the broker. */
+class LinkFuzzTest {
+    private static final Card CARD = card("127.0.0.1:1");
+
+    private static Card card(String address) {
+        return new Card(1, new ReplicaId(0), "shop", address, "", "", new Release("test", 1), "");
+    }
+
+    /** The first byte says whether the peer has introduced itself, and whether the rest is one frame or a stream. */
+    @FuzzTest(maxDuration = "60s")
+    void anyBytesLeaveTheBrokerRunning(byte[] bytes) {
+        if (bytes.length == 0) return;
+        ByteWriter out = new ByteWriter(256);
+        if ((bytes[0] & 1) != 0) introduce(CARD, out);
+        if ((bytes[0] & 2) != 0) out.putInt(bytes.length - 1);
+        for (int i = 1; i < bytes.length; i++) out.putByte(bytes[i]);
+        staysOpen(out);
+    }
+
+    @Test
+    void aCardWithoutAnAddressEndsItsLink() {
+        assertThat(staysOpen(introduce(CARD, new ByteWriter(256)))).isTrue();
+        assertThat(staysOpen(introduce(card("nowhere"), new ByteWriter(256)))).isFalse();
+    }
+
+    private static ByteWriter introduce(Card card, ByteWriter out) {
+        out.putInt(0).putByte(FrameType.CARD.ordinal()).putInt(Link.MAGIC).putInt(Link.VERSION);
+        card.encode(out);
+        out.patchInt(0, out.size() - Integer.BYTES);
+        return out;
+    }
+
+    private static boolean staysOpen(ByteWriter bytes) {
+        List<Throwable> failures = new ArrayList<>();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        Links links = new Links(channel.eventLoop(), new Welcoming(), failures::add);
+        channel.pipeline().addLast(links.pipeline(null)).fireChannelActive();
+        channel.writeInbound(Unpooled.wrappedBuffer(bytes.toByteBuffer()));
+        boolean isOpen = channel.isOpen();
+        channel.finishAndReleaseAll();
+        links.close();
+        assertThat(failures).isEmpty();
+        return isOpen;
+    }
+
+    /** Lets everybody in, and uses addresses as a member does. */
+    private static final class Welcoming implements Exchange {
+        @Override public Card card() { return CARD; }
+        @Override public News news() { return new News(1, null, List.of(CARD)); }
+        @Override public Refusal refusal(Card other) { return null; }
+        @Override public void met(Card other) { Addresses.parse(other.address()); }
+        @Override public void lost(Card other) {}
+        @Override public void told(News news) { news.members().forEach(this::met); }
+        @Override public void told(Card other, Vitals vitals) {}
+        @Override public void received(Envelope envelope) {}
+        @Override public void refused(String address, Refusal refusal) {}
+        @Override public String answer(String question) { return question; }
+    }
+}

@@ -1,0 +1,44 @@
+package org.larchmq.cluster.member;
+
+import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.tls.Password;
+import org.junit.jupiter.api.Test;
+import org.jgroups.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.larchmq.cluster.member.TestMember.Extras;
+
+class DiscoveryTest {
+    @AutoClose
+    private final TestMembers members = new TestMembers();
+
+    private static Extras with(GroupSettings group, boolean bootstrap) {
+        return new Extras(null, Reach.DEFAULT, group, 1, bootstrap);
+    }
+
+    @Test
+    void aBrokerWithoutSeedsFindsItsClusterInADatabase() {
+        var database = new GroupSettings(0, "jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1", "larchmq", Password.of(UUID.randomUUID().toString()));
+        TestMember first = members.start(Options.first(), with(database, true));
+        members.start(Options.first(), with(database, false));
+        first.awaitStatus("replicas=2");
+    }
+
+    @Test
+    void aClusterDoesWithoutJGroups() {
+        var broken = new GroupSettings(0, "jdbc:nothing:here", "", Password.NONE);
+        try (SaidInLog log = new SaidInLog()) {
+            TestMember first = members.start(Options.first(), with(broken, true));
+            members.start(Options.joining(first), with(broken, false));
+            first.awaitStatus("replicas=2");
+            log.await("JGroups does not work", "No suitable driver", "Remedy");
+        }
+    }
+
+    @Test
+    void bootstrapMakesNoSecondClusterWhenASeedHasOne() {
+        TestMember first = members.start(Options.first(), Extras.NONE);
+        members.start(Options.joining(first), with(GroupSettings.DEFAULT, true));
+        first.awaitStatus("replicas=2");
+    }
+}

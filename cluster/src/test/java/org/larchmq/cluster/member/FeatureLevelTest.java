@@ -1,0 +1,43 @@
+package org.larchmq.cluster.member;
+
+import org.larchmq.cluster.member.TestMember.Options;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.AutoClose;
+import org.larchmq.cluster.member.TestMember.Extras;
+
+class FeatureLevelTest {
+    @AutoClose
+    private final TestMembers members = new TestMembers();
+
+    private TestMember restart(TestMember member, int level) throws Exception {
+        member.stop();
+        return members.start(member.options.on(member.options.disk(), member.port()), Extras.ofLevel(level));
+    }
+
+    /** Asks until the one that leads says something. */
+    private static void awaitUpgrade(String answer, TestMember... brokers) {
+        TestMember.await(answer, () -> Stream.of(brokers).anyMatch(broker -> broker.answer("upgrade").contains(answer)));
+    }
+
+    @Test
+    void aBrokerCanGoBackUntilTheLevelIsRaised() throws Exception {
+        TestMember a = members.start(Options.first(), Extras.ofLevel(1));
+        TestMember b = members.start(Options.joining(a), Extras.ofLevel(2));
+        TestMember c = members.start(Options.joining(a), Extras.ofLevel(2));
+        a.awaitInStep(3);
+        awaitUpgrade("cannot read feature level 2", a, b, c);
+        a.stop();
+        awaitUpgrade("is away", b, c);
+        a = members.start(a.options.on(a.options.disk(), a.port()), Extras.ofLevel(2));
+        c = restart(restart(c, 1), 2);
+        awaitUpgrade("done=the feature level is 2", a, b, c);
+
+        c.awaitStatus("featureLevel=2\tproblem");
+        String refusal = "has feature level 2, and";
+        assertThat(members.begin(Options.joining(c), Extras.ofLevel(1)).refusal()).contains(refusal);
+        c.stop();
+        assertThat(members.begin(c.options, Extras.ofLevel(1)).refusal()).contains(refusal, "Remedy: install");
+    }
+}

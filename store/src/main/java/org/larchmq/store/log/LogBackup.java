@@ -1,0 +1,126 @@
+package org.larchmq.store.log;
+
+import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+/**
+ * Copies the committed part of a replica's log while another process appends to it and deletes from it. Each entry is checked.
+ * The copy is a log that was closed cleanly, and that no other broker has. One thread.
+ */
+public final class LogBackup implements AutoCloseable {
+    private static final int READ_BYTES = 1 << 20;
+
+    private final Disk source;
+    private final String directory;
+    private final SegmentFiles files;
+    private final long proofAtStart;
+    private final EntryChecksum checksum = EntryChecksum.crc32c();
+    private long endOffset;
+
+    /** Opens the segments that are there now: the copy begins with the first of them. */
+    public LogBackup(Disk source, String directory) {
+        this.source = source;
+        this.directory = directory;
+        try (FlushProof proof = FlushProof.open(source, directory)) {
+            this.files = segments();
+            proof.reread();
+            this.proofAtStart = proof.number();
+        }
+    }
+
+    private SegmentFiles segments() {
+        SegmentFiles found = new SegmentFiles(source, directory, 0, () -> 0);
+        found.load();
+        return found;
+    }
+
+    /**
+     * Whether the replica has said how far the log is committed since this backup began, as it does every second. An older
+     * mark may lie before the entries that allowed it to delete its first segments.
+     */
+    public boolean isReady() {
+        try (FlushProof proof = FlushProof.open(source, directory)) {
+            return proof.number() > proofAtStart + 1; // the next one may have been under way
+        }
+    }
+
+    /** Whether the replica has deleted the first segment meanwhile. Then a copy that failed is to be begun anew. */
+    public boolean isOvertaken() {
+        return !source.exists(files.all()[0].path());
+    }
+
+    /**
+     * Copies the log into an empty directory of the same name; durable on return. Call it once, after {@link #isReady}.
+     *
+     * @return where the copy ends
+     * @throws StoreException DAMAGED_ENTRY when an entry is damaged or gone
+     */
+    public long copyTo(Disk target, ReadPace pace) {
+        long mark;
+        try (FlushProof proof = FlushProof.open(source, directory)) {
+            mark = proof.mark();
+        }
+        try (SegmentFiles now = segments()) {
+            for (long at = files.all()[0].baseOffset(); at < mark; ) {
+                SegmentFiles holding = now.find(at) != null ? now : files; // an open file outlasts its deletion
+                at = copySegment(holding, at, mark, target, pace);
+            }
+        }
+        for (String name : target.list(directory)) cutAtEnd(target, name);
+        new CloseMarker(endOffset, true).write(target, directory);
+        return endOffset;
+    }
+
+    private long copySegment(SegmentFiles from, long base, long mark, Disk target, ReadPace pace) {
+        RangeReader reader = new RangeReader(from, checksum);
+        String path = directory + "/" + Segment.fileName(base);
+        try (DiskFile copy = target.open(path, true)) {
+            long at = base;
+            LogRange range;
+            do {
+                range = reader.read(at, mark, READ_BYTES);
+                if (range == null) throw new StoreException(StoreError.DAMAGED_ENTRY, source.describe(path), at - base, "the entry is gone", null);
+                noteEnd(range);
+                pace.afterRead(range.bytes().remaining());
+                copy.write(range.bytes(), range.from() - base);
+                at = range.to();
+            } while (at < Math.min(mark, range.segment().endOffset()));
+            SegmentShape shape = range.segment();
+            int flags = shape.notFirst() ? SegmentHeader.NOT_FIRST : SegmentHeader.NO_FLAGS;
+            copy.write(SegmentHeader.encode(base, shape.sizeBytes(), flags, shape.salt(), checksum), 0);
+            copy.force(true);
+            return at;
+        }
+    }
+
+    /** The mark may lie inside the head of a segment; the copy ends before that. */
+    private void noteEnd(LogRange range) {
+        RangeEntries entries = new RangeEntries(checksum);
+        entries.reset(range.segment(), range.from(), range.bytes().slice());
+        while (entries.offset() < range.to()) {
+            boolean mayBeLast = !entries.isInHead() && !entries.isHeaderOnly();
+            entries.next();
+            if (mayBeLast) endOffset = entries.offset();
+        }
+    }
+
+    private void cutAtEnd(Disk target, String name) {
+        long keptBytes = endOffset - Segment.baseOffsetOf(name);
+        if (keptBytes <= 0) {
+            target.delete(directory + "/" + name);
+            return;
+        }
+        try (DiskFile copy = target.open(directory + "/" + name, false)) {
+            if (copy.size() <= keptBytes) return;
+            copy.truncate(keptBytes);
+            copy.force(true);
+        }
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,72 @@
+package org.larchmq.store.log;
+
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import org.larchmq.store.io.DiskFile;
+import java.util.List;
+import java.util.Random;
+import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.io.SimulatedDisk;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.larchmq.store.log.ReplicaFixture.Replica;
+class LogBackupTest {
+    private final Replica source = ReplicaFixture.open(new SimulatedDisk(1));
+
+    private void write() {
+        ReplicaFixture.lead(source, 1);
+        ReplicaFixture.write(source, new Random(1), 40);
+        source.flush();
+    }
+
+    private static SimulatedDisk emptyDisk() {
+        SimulatedDisk disk = new SimulatedDisk(2);
+        disk.createDirectories("commitlog");
+        return disk;
+    }
+
+    @Test
+    void aBackupAtAnyMarkHasTheCommittedEntriesAndNoOthers() {
+        write();
+        List<Long> committed = new ArrayList<>();
+        for (long mark = 0; mark < source.copy().endOffset(); ) {
+            mark = source.copy().visit(mark, Long.MAX_VALUE, 1, into(committed));
+            if (committed.isEmpty()) continue;
+            SimulatedDisk target = emptyDisk();
+            try (LogBackup backup = new LogBackup(source.disk(), "commitlog")) {
+                assertThat(backup.isReady()).isFalse();
+                source.copy().keepProof(mark);
+                source.copy().keepProof(mark);
+                assertThat(backup.isReady()).isTrue();
+                backup.copyTo(target, ReadPace.NONE);
+            }
+            Replica restored = ReplicaFixture.open(target.afterPowerLoss());
+            List<Long> found = new ArrayList<>();
+            for (long at = 0; at < restored.copy().endOffset(); ) at = restored.copy().visit(at, Long.MAX_VALUE, 1, into(found));
+            assertThat(found).as("mark %d", mark).isEqualTo(committed);
+            ReplicaFixture.lead(restored, 2);
+            ReplicaFixture.write(restored, new Random(mark), 10);
+            assertThat(LogVerifier.verify(restored.disk(), "commitlog").faults()).isEmpty();
+        }
+    }
+
+    private static EntryVisitor into(List<Long> offsets) {
+        return (offset, size, type, epoch, millis, payload) -> {
+            if (type != ReplicaFixture.HEAD) offsets.add(offset);
+        };
+    }
+
+    @Test
+    void damageIsNotCopied() {
+        write();
+        source.copy().keepProof(source.copy().endOffset());
+        try (DiskFile file = source.disk().open("commitlog/" + Segment.fileName(4096), false)) {
+            file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 110);
+        }
+        try (LogBackup backup = new LogBackup(source.disk(), "commitlog")) {
+            assertThatThrownBy(() -> backup.copyTo(emptyDisk(), ReadPace.NONE)).hasMessageContaining("checksum");
+            assertThat(backup.isOvertaken()).isFalse();
+        }
+    }
+}
