@@ -14,9 +14,9 @@ public final class ClusterQuestion {
     private ClusterQuestion() {}
 
     /** @param port that the broker has for other brokers. Returns an empty text when it does not answer */
-    public static String ask(int port, String words) {
+    public static String ask(String host, int port, String words) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress("127.0.0.1", port), WAIT_MILLIS);
+            socket.connect(new InetSocketAddress(host, port), WAIT_MILLIS);
             socket.setSoTimeout(WAIT_MILLIS);
             byte[] question = words.getBytes(StandardCharsets.UTF_8);
             var out = new DataOutputStream(socket.getOutputStream());

@@ -1,5 +1,6 @@
 package org.larchmq.bench.hostile;
 
+import java.net.InetSocketAddress;
 import java.io.IOException;
 
 /** Asks a broker by hand-made frames what an application does not get to know. */
@@ -11,8 +12,8 @@ public final class Handshakes {
      *
      * @param waitMillis how long its answer may take
      */
-    public static boolean isWelcome(int port, int waitMillis) {
-        try (RawPeer peer = new RawPeer(port, 0, frame -> {})) {
+    public static boolean isWelcome(String host, int port, int waitMillis) {
+        try (RawPeer peer = new RawPeer(new InetSocketAddress(host, port), waitMillis, 0, frame -> {})) {
             peer.waitAtMost(waitMillis);
             peer.logIn();
             return true;

@@ -69,11 +69,15 @@ final class RawPeer implements AutoCloseable {
      * @param sent               told of all that was sent
      */
     RawPeer(int port, int receiveBufferBytes, Consumer<byte[]> sent) throws IOException {
+        this(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MILLIS, receiveBufferBytes, sent);
+    }
+
+    RawPeer(InetSocketAddress broker, int connectMillis, int receiveBufferBytes, Consumer<byte[]> sent) throws IOException {
         this.sent = sent;
         new SecureRandom().nextBytes(secret);
         if (receiveBufferBytes > 0) socket.setReceiveBufferSize(receiveBufferBytes);
         socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MILLIS);
+        socket.connect(broker, connectMillis);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(new java.io.BufferedInputStream(socket.getInputStream(), 1 << 16));
     }

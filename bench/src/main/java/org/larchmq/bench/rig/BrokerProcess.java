@@ -24,8 +24,13 @@ final class BrokerProcess implements AutoCloseable {
      * @param home the distribution
      * @param environment added to the rig's own, for example LARCHMQ_JAVA_OPTS and LARCHMQ_JAVA
      * @param options {@code key=value} for --set; what begins with -- is an option of its own
+     * @param prefix the command that runs the broker in its own process, such as nsenter; empty for none
      */
-    record Spec(Path home, Path data, int port, Path log, Map<String, String> environment, List<String> options) {
+    record Spec(Path home, Path data, int port, Path log, Map<String, String> environment, List<String> options, List<String> prefix) {
+        Spec(Path home, Path data, int port, Path log, Map<String, String> environment, List<String> options) {
+            this(home, data, port, log, environment, options, List.of());
+        }
+
         Spec {
             environment = Map.copyOf(environment);
             options = List.copyOf(options);
@@ -43,6 +48,7 @@ final class BrokerProcess implements AutoCloseable {
                 if (!option.startsWith("--")) command.add("--set");
                 command.add(option);
             }
+            command.addAll(0, prefix);
             return command;
         }
 
@@ -50,7 +56,7 @@ final class BrokerProcess implements AutoCloseable {
         Spec with(String... more) {
             List<String> all = new ArrayList<>(options);
             all.addAll(List.of(more));
-            return new Spec(home, data, port, log, environment, all);
+            return new Spec(home, data, port, log, environment, all, prefix);
         }
 
         String url() {

@@ -37,7 +37,7 @@ final class ClusterChanges {
     }
 
     /** Has another broker lead. */
-    void move() throws InterruptedException {
+    void move() throws InterruptedException, IOException {
         cluster.awaitInStep();
         Node leader = cluster.awaitLeader();
         whileHandingOver(() -> {
@@ -48,12 +48,20 @@ final class ClusterChanges {
         });
     }
 
-    private interface Step {
-        void run() throws InterruptedException;
+    interface Step {
+        void run() throws InterruptedException, IOException;
+    }
+
+    /** Tells the history of a step after which the leader falls silent. What clients have in their hands then is still that leader's. */
+    void silenceLeader(Step step) throws InterruptedException, IOException {
+        history.write(HistoryRecord.of(Op.BROKER_KILL, Phase.INFO).build());
+        step.run();
+        Drain.awaitQuiet(history, IN_HAND);
+        history.write(HistoryRecord.of(Op.BROKER_START, Phase.INVOKE).build());
     }
 
     /** A client gets on with the next leader when it likes: the moment may be any of those that are marked. */
-    private void whileHandingOver(Step step) throws InterruptedException {
+    void whileHandingOver(Step step) throws InterruptedException, IOException {
         history.write(
                 HistoryRecord.of(Op.BROKER_KILL, Phase.INFO).note("hands over").build());
         AtomicBoolean isOver = new AtomicBoolean();
@@ -74,7 +82,7 @@ final class ClusterChanges {
     }
 
     /** Stops all brokers and starts them again, one after the other, the leader last. */
-    void restartAll() throws InterruptedException {
+    void restartAll() throws InterruptedException, IOException {
         Node leader = cluster.awaitLeader();
         List<Node> order = new ArrayList<>(cluster.nodes());
         order.remove(leader);
@@ -113,7 +121,7 @@ final class ClusterChanges {
         cluster.awaitInStep();
     }
 
-    private Node follower() throws InterruptedException {
+    Node follower() throws InterruptedException {
         List<Node> others = new ArrayList<>(cluster.nodes());
         others.remove(cluster.awaitLeader());
         return others.get(random.nextInt(others.size()));
@@ -138,15 +146,9 @@ final class ClusterChanges {
             try {
                 TimeUnit.MILLISECONDS.sleep(afterMillis);
                 Node leader = cluster.awaitLeader();
-                history.write(HistoryRecord.of(Op.BROKER_KILL, Phase.INFO)
-                        .note("in the middle")
-                        .build());
-                leader.process.kill();
-                Drain.awaitQuiet(history, IN_HAND);
-                history.write(HistoryRecord.of(Op.BROKER_START, Phase.INVOKE).build());
-                cluster.launch(leader);
-                leader.process.requireReady(Rig.READY_LIMIT);
-            } catch (InterruptedException e) {
+                silenceLeader(leader.process::kill);
+                cluster.startAgain(List.of(leader));
+            } catch (InterruptedException | IOException e) {
                 throw new CompletionException(e);
             }
         });

@@ -1,72 +1,44 @@
 package org.larchmq.bench.rig;
 
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
-import org.larchmq.checker.HistoryRecord;
 import org.larchmq.checker.HistoryWriter;
-import org.larchmq.checker.Op;
-import org.larchmq.checker.Phase;
+import org.larchmq.bench.rig.ClusterFault.Harm;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "cluster",
         description =
-                "kill -9, pauses and restarts of the brokers of a cluster under clients that were told one of them, and what"
+                "Faults of the processes, network, disks and clocks of a cluster under clients that were told one of them, and what"
                         + " operators do to it; then J1-J8, J10, no send or commit in doubt, and the same log everywhere.")
 final class ClusterLoop extends Rig {
-    /** A client is late when it takes longer than that to notice a fault, and the cluster to answer it. */
-    private static final Duration IN_HAND = Duration.ofMillis(200);
+    
 
     private static final int NON_PERSISTENT = 100;
 
-    enum Fault {
-        /** kill -9 of the leader. */
-        KILL_LEADER,
-        KILL_FOLLOWER,
-        /** SIGSTOP, and SIGCONT when another one leads: two brokers take themselves for the leader then. */
-        PAUSE_LEADER,
-        PAUSE_FOLLOWER,
-        /** SIGTERM: it hands over, and no client is to notice more than a short pause. */
-        STOP_LEADER,
-        /** kill -9 of all at once. */
-        KILL_ALL,
-        /** 'larchmq cluster move': another broker leads. */
-        MOVE,
-        /** SIGTERM and a new start of all brokers, one after the other. */
-        RESTART_ALL,
-        /** 'larchmq cluster remove', and a new broker in its place. */
-        REMOVE,
-        /** A follower and its disk are gone: 'larchmq cluster replace'. */
-        REPLACE;
-
-        private static final Set<Fault> ORDERLY = EnumSet.of(MOVE, STOP_LEADER, RESTART_ALL);
-
-        boolean endsLeader() {
-            return this != KILL_FOLLOWER && this != PAUSE_FOLLOWER;
-        }
-
-        boolean isChange() {
-            return ordinal() >= MOVE.ordinal();
-        }
-    }
+    private static final Set<ClusterFault> ORDERLY = Set.of(ClusterFault.MOVE, ClusterFault.STOP_LEADER, ClusterFault.RESTART_ALL);
 
     @Option(names = "--episodes", defaultValue = "20", description = "faults, one after the other")
     private int episodes;
 
     @Option(names = "--faults", split = ",", description = "${COMPLETION-CANDIDATES}; default: the first six in turn")
-    private List<Fault> faults =
-            Stream.of(Fault.values()).filter(fault -> !fault.isChange()).toList();
+    private List<ClusterFault> faults =
+            List.of(ClusterFault.values()).subList(0, 6);
+
+    @Option(names = "--flips", defaultValue = "10", description = "bits that flip in one episode")
+    private int flips;
+
+    @Option(names = "--behind", defaultValue = "1024", description = "MiB that a follower misses before it catches up")
+    private long behindMebibytes;
 
     @Option(
             names = "--strike-every",
@@ -92,31 +64,50 @@ final class ClusterLoop extends Rig {
     @Option(names = "--up-max", defaultValue = "4000", description = "longest time between faults in ms")
     private int upMaxMillis;
 
-    private final Map<Fault, List<Long>> longestSends = new EnumMap<>(Fault.class);
+    private final Map<ClusterFault, List<Long>> longestSends = new EnumMap<>(ClusterFault.class);
     private HistoryWriter history;
     private ClusterProcesses cluster;
     private ClusterChanges changes;
 
+    private ClusterStrikes strikes;
+    private ReplicaTrials trials;
+    private SteadyLoad load;
+
+    private boolean has(Set<Harm> harms) {
+        return faults.stream().anyMatch(fault -> fault.harm != null && harms.contains(fault.harm));
+    }
+
+    @Override
+    void checkMachine() throws InterruptedException {
+        if (has(Harm.OF_NETWORK)) ClusterNetwork.checkMachine();
+        if (has(Harm.OF_DISK)) ClusterDisks.checkMachine();
+    }
+
     @Override
     void run() throws Exception {
         history = openHistory("cluster");
-        cluster = new ClusterProcesses(this, brokers);
+        ClusterNetwork network = has(Harm.OF_NETWORK) ? new ClusterNetwork(this, brokers) : null;
+        cluster = new ClusterProcesses(this, brokers, network, has(Set.of(Harm.CLOCK)));
+        ClusterDisks disks = has(Harm.OF_DISK) ? new ClusterDisks(this, cluster.nodes()) : null;
         cluster.start();
-        String url = "failover:(" + cluster.nodes().get(0).spec.url() + ")";
+        String url = "failover:(" + cluster.nodes().get(0).url() + ")";
         var settings = new SteadyLoad.Settings(
                 jndiFactory, url + "?initialReconnectDelay=50ms&maxReconnectDelay=500ms", producers, rate, sizeBytes);
-        var load = new SteadyLoad(settings, history, random.nextLong());
+        load = new SteadyLoad(settings, history, random.nextLong());
         load.startAndAwait();
-        var inMemory = new NonPersistentQueue(jndiFactory, url);
+        var inMemory = new RestingQueue(jndiFactory, url, DeliveryMode.NON_PERSISTENT);
+        var kept = new RestingQueue(jndiFactory, url, DeliveryMode.PERSISTENT);
         changes = new ClusterChanges(this, cluster, history, random);
+        strikes = new ClusterStrikes(this, cluster, network, disks, changes, load);
+        trials = new ReplicaTrials(this, cluster, changes, kept);
         for (int episode = 1; episode <= episodes; episode++) {
             progress(episode - 1, episodes);
-            Fault fault = faults.get((episode - 1) % faults.size());
+            ClusterFault fault = faults.get((episode - 1) % faults.size());
             Thread.sleep(upMinMillis + random.nextInt(Math.max(1, upMaxMillis - upMinMillis)));
-            if (Fault.ORDERLY.containsAll(faults)) inMemory.send(NON_PERSISTENT);
+            if (ORDERLY.containsAll(faults)) inMemory.send(NON_PERSISTENT);
             load.takeLongestSendMillis();
-            if (fault.isChange()) change(fault, episode);
-            else strike(fault);
+            play(fault, episode);
+            cluster.awaitInStep();
             load.awaitNextSteps();
             long longestMillis = load.takeLongestSendMillis();
             longestSends.computeIfAbsent(fault, f -> new ArrayList<>()).add(longestMillis);
@@ -126,7 +117,37 @@ final class ClusterLoop extends Rig {
         }
         Drain.Result drained = load.finish(new Client(jndiFactory, url, history), quiet);
         say("drained at the end: %s", new TreeMap<>(drained.messages()));
-        longestSends.forEach((fault, millis) -> {
+        sayLongestSends();
+        load.conclude(this);
+        for (RestingQueue resting : List.of(inMemory, kept)) {
+            String lost = resting.drain(url);
+            if (!lost.isEmpty()) failed("%s", lost);
+            else if (resting.sent() > 0) say("%,d messages that had rested in a queue came, each once", resting.sent());
+        }
+        String difference = cluster.awaitSameLogs();
+        if (!difference.isEmpty()) failed("the logs are not the same: %s", difference);
+        for (Node node : cluster.nodes()) node.process.stop(STOP_LIMIT);
+        conclude(episodes + " faults in a cluster of " + brokers, judge(history));
+    }
+
+    private void play(ClusterFault fault, int episode) throws InterruptedException, IOException, JMSException {
+        boolean isStruck = strikeEvery > 0 && (episode - 1) / faults.size() % strikeEvery == strikeEvery - 1;
+        switch (fault) {
+            case MOVE -> changes.move();
+            case RESTART_ALL -> changes.restartAll();
+            case REMOVE -> changes.removeAndAdd(isStruck);
+            case REPLACE -> changes.replace(isStruck);
+            case FLIP_RUNNING -> trials.flip(flips, true);
+            case FLIP_STOPPED -> trials.flip(flips, false);
+            case CATCH_UP -> trials.catchUp(behindMebibytes << 20, load);
+            case BACKUP -> trials.backUp();
+            case MIXTURE -> strikes.mix(faults);
+            default -> strikes.strike(fault);
+        }
+    }
+
+private void sayLongestSends() {
+longestSends.forEach((fault, millis) -> {
             List<Long> sorted = millis.stream().sorted().toList();
             say(
                     "%-14s   longest send: median %,d ms, 99 of 100 below %,d ms, most %,d ms of %d",
@@ -136,66 +157,5 @@ final class ClusterLoop extends Rig {
                     sorted.get(sorted.size() - 1),
                     sorted.size());
         });
-        load.conclude(this);
-        String lost = inMemory.drain();
-        if (!lost.isEmpty()) failed("%s", lost);
-        else if (inMemory.sent() > 0) say("%,d non-persistent messages came, each once", inMemory.sent());
-        String difference = cluster.awaitSameLogs();
-        if (!difference.isEmpty()) failed("the logs are not the same: %s", difference);
-        for (Node node : cluster.nodes()) node.process.stop(STOP_LIMIT);
-        conclude(episodes + " faults in a cluster of " + brokers, judge(history));
-    }
-
-    private void change(Fault fault, int episode) throws InterruptedException {
-        boolean isStruck = strikeEvery > 0 && (episode - 1) / faults.size() % strikeEvery == strikeEvery - 1;
-        switch (fault) {
-            case MOVE -> changes.move();
-            case RESTART_ALL -> changes.restartAll();
-            case REMOVE -> changes.removeAndAdd(isStruck);
-            case REPLACE -> changes.replace(isStruck);
-            default -> throw new AssertionError("no change is called " + fault);
-        }
-        cluster.awaitLeader();
-    }
-
-    /** Returns when all brokers run again. */
-    private void strike(Fault fault) throws InterruptedException, IOException {
-        Node leader = cluster.awaitLeader();
-        List<Node> others = new ArrayList<>(cluster.nodes());
-        others.remove(leader);
-        Node victim = fault.endsLeader() ? leader : others.get(random.nextInt(others.size()));
-        if (fault.endsLeader()) {
-            history.write(HistoryRecord.of(Op.BROKER_KILL, Phase.INFO)
-                    .note(fault.name())
-                    .build());
-        }
-        boolean isPause = fault == Fault.PAUSE_LEADER || fault == Fault.PAUSE_FOLLOWER;
-        if (isPause) signal("STOP", victim);
-        else if (fault == Fault.STOP_LEADER) victim.process.stop(STOP_LIMIT);
-        else victim.process.kill();
-        if (fault == Fault.KILL_ALL) for (Node other : others) other.process.kill();
-        if (fault.endsLeader()) {
-            // what the clients had in their hands is the former leader's; one that hands over leaves them nothing
-            if (fault != Fault.STOP_LEADER) Drain.awaitQuiet(history, IN_HAND);
-            history.write(HistoryRecord.of(Op.BROKER_START, Phase.INVOKE).build());
-        }
-        if (fault != Fault.KILL_ALL && fault.endsLeader()) cluster.awaitLeader();
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(1_000));
-        if (isPause) {
-            signal("CONT", victim);
-        } else {
-            List<Node> dead = fault == Fault.KILL_ALL ? cluster.nodes() : List.of(victim);
-            for (Node node : dead) cluster.launch(node);
-            for (Node node : dead) node.process.requireReady(READY_LIMIT);
-        }
-        cluster.awaitLeader();
-        if (fault.endsLeader())
-            history.write(HistoryRecord.of(Op.BROKER_START, Phase.OK).build());
-    }
-
-    private static void signal(String name, Node node) throws InterruptedException {
-        Shell.Result sent =
-                Shell.run(Duration.ofSeconds(10), List.of("kill", "-" + name, Long.toString(node.process.pid())));
-        if (sent.exitCode() != 0) throw new RigException("kill -" + name + " " + node + ": " + sent.output());
-    }
+}
 }

@@ -1,22 +1,23 @@
 package org.larchmq.bench.rig;
 
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.larchmq.bench.hostile.ClusterQuestion;
 import org.larchmq.bench.hostile.Handshakes;
 
-/** The brokers of one cluster, each a process on loopback with ports and a directory of its own. */
+/** The brokers of one cluster, each a process with ports and a directory of its own. */
 final class ClusterProcesses {
     private static final int ANSWER_MILLIS = 500;
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(60);
     private static final Duration IN_STEP_LIMIT = Duration.ofSeconds(120);
-    private static final Duration SAME_LIMIT = Duration.ofSeconds(30);
+    private static final Duration SAME_LIMIT = Duration.ofSeconds(120);
+    private static final Pattern LOG_END = Pattern.compile("\tlogEnd=(\\d+)");
 
     private final Rig rig;
     private final List<Node> nodes = new ArrayList<>();
@@ -27,9 +28,11 @@ final class ClusterProcesses {
         final BrokerProcess.Spec spec;
         BrokerProcess process;
 
+        private final String host;
         private final int clusterPort;
 
-        private Node(int number, BrokerProcess.Spec spec, int clusterPort) {
+        private Node(int number, BrokerProcess.Spec spec, String host, int clusterPort) {
+            this.host = host;
             this.number = number;
             this.spec = spec;
             this.clusterPort = clusterPort;
@@ -37,7 +40,17 @@ final class ClusterProcesses {
 
         /** For the other brokers. */
         String address() {
-            return "127.0.0.1:" + clusterPort;
+            return host + ":" + clusterPort;
+        }
+
+        /** For clients. */
+        String url() {
+            return "tcp://" + host + ":" + port();
+        }
+
+        /** See {@link WallClock}. */
+        Path clockFile() {
+            return spec.log().resolveSibling("clock");
         }
 
         int port() {
@@ -50,27 +63,42 @@ final class ClusterProcesses {
         }
     }
 
-    /** @param brokers how many; they take two ports each from the rig's on */
-    ClusterProcesses(Rig rig, int brokers) {
+    /**
+     * @param brokers   how many; they take three ports each from the rig's on
+     * @param network   null for loopback
+     * @param hasClocks whether their wall clocks can be set
+     */
+    ClusterProcesses(Rig rig, int brokers, ClusterNetwork network, boolean hasClocks) throws IOException {
         this.rig = rig;
         for (int i = 0; i < brokers; i++) {
             Path directory = rig.work.resolve("broker-" + i);
+            String host = network == null ? "127.0.0.1" : ClusterNetwork.host(i);
+            int clusterPort = rig.port + brokers + i;
             BrokerProcess.Spec alone = rig.broker(
-                    directory.resolve("data"),
+                    directory.resolve("disk/data"),
+                    hasClocks ? WallClock.environment(directory.resolve("clock")) : Map.of(),
                     "cluster.name=rig",
+                    "cluster.replicas=" + brokers,
+                    "store.segmentSize=4MiB", // so that segments are deleted, and their files used again
                     MixedLoad.WITHOUT_WAITS,
-                    "cluster.port=" + (rig.port + brokers + i));
-            nodes.add(new Node(
-                    i,
-                    new BrokerProcess.Spec(
-                            alone.home(),
-                            alone.data(),
-                            rig.port + i,
-                            directory.resolve("broker.log"),
-                            alone.environment(),
-                            alone.options()),
-                    rig.port + brokers + i));
+                    "network.host=" + host,
+                    "network.insecure=" + (network != null),
+                    "cluster.port=" + clusterPort,
+                    "cluster.groupPort=" + (clusterPort + brokers));
+            var spec = new BrokerProcess.Spec(alone.home(), alone.data(), rig.port + i, directory.resolve("broker.log"),
+                    alone.environment(), alone.options(), network == null ? List.of() : network.enter(i));
+            nodes.add(new Node(i, spec, host, clusterPort));
         }
+    }
+
+    List<Node> without(List<Node> some) {
+        return nodes.stream().filter(node -> !some.contains(node)).toList();
+    }
+
+    /** Starts brokers on what they have, and returns when all are up. */
+    void startAgain(List<Node> some) throws InterruptedException {
+        for (Node node : some) launch(node);
+        for (Node node : some) node.process.requireReady(Rig.READY_LIMIT);
     }
 
     List<Node> nodes() {
@@ -82,15 +110,14 @@ final class ClusterProcesses {
         Node first = nodes.get(0);
         first.process = rig.launchBroker(first.spec.with("--bootstrap"));
         first.process.requireReady(Rig.READY_LIMIT);
-        for (Node node : nodes.subList(1, nodes.size())) launch(node);
-        for (Node node : nodes.subList(1, nodes.size())) node.process.requireReady(Rig.READY_LIMIT);
-        awaitLeader();
+        startAgain(without(List.of(first)));
+        awaitInStep();
     }
 
     /** For clients that are to know all of them at once. */
     String url() {
         return "failover:("
-                + String.join(",", nodes.stream().map(node -> node.spec.url()).toList()) + ")";
+                + String.join(",", nodes.stream().map(Node::url).toList()) + ")";
     }
 
     /** Starts a broker on what it has. */
@@ -103,10 +130,14 @@ final class ClusterProcesses {
     }
 
     Node awaitLeader() throws InterruptedException {
+        return awaitLeader(nodes);
+    }
+
+    Node awaitLeader(List<Node> among) throws InterruptedException {
         long until = System.nanoTime() + ELECTION_LIMIT.toNanos();
         while (System.nanoTime() < until) {
-            for (Node node : nodes) {
-                if (Handshakes.isWelcome(node.port(), ANSWER_MILLIS)) return node;
+            for (Node node : among) {
+ if (Handshakes.isWelcome(node.host, node.port(), ANSWER_MILLIS)) return node;
             }
             Thread.sleep(50);
         }
@@ -119,7 +150,7 @@ final class ClusterProcesses {
     }
 
     static String ask(Node node, String words) {
-        return ClusterQuestion.ask(node.clusterPort, words);
+        return ClusterQuestion.ask(node.host, node.clusterPort, words);
     }
 
     /** Waits until all brokers vote, and have what is committed. */
@@ -127,6 +158,9 @@ final class ClusterProcesses {
         long until = System.nanoTime() + IN_STEP_LIMIT.toNanos();
         String last = "";
         while (System.nanoTime() < until) {
+            for (Node node : nodes) {
+                if (!node.process.isAlive()) throw new RigException(node + " has ended by itself:\n" + node.process.lastLines(15));
+            }
             last = status(awaitLeader());
             long inStep = last.lines()
                     .filter(line -> line.contains("\tstate=in step\t") && !line.contains("\trole=learner"))
@@ -138,51 +172,35 @@ final class ClusterProcesses {
     }
 
     /**
-     * Waits until the logs of all are the same, which they are soon when nobody writes.
+     * Waits until all logs are the same up to where the leader's ends now.
      *
      * @return what is different; empty when nothing is
      */
     String awaitSameLogs() throws InterruptedException, IOException {
         long until = System.nanoTime() + SAME_LIMIT.toNanos();
+        Node leader = awaitLeader();
+        long endOffset = logEnd(leader);
         while (true) {
-            String difference = difference();
+            String difference = difference(leader, endOffset);
             if (difference.isEmpty() || System.nanoTime() > until) return difference;
-            Thread.sleep(200);
+            Thread.sleep(1_000);
         }
     }
 
-    private String difference() throws IOException {
-        List<Path> files = segments(nodes.get(0));
-        for (Node other : nodes.subList(1, nodes.size())) {
-            List<Path> others = segments(other);
-            List<Path> names = files.stream().map(Path::getFileName).toList();
-            if (!others.stream().map(Path::getFileName).toList().equals(names))
-                return "files " + names + " and, at " + other + ", " + others;
-            for (int i = 0; i < files.size(); i++) {
-                long at = Files.mismatch(files.get(i), others.get(i));
-                boolean isSame = at < 0 || isRestZeros(files.get(i), at) && isRestZeros(others.get(i), at);
-                if (!isSame) return others.get(i) + " differs from " + files.get(i) + " at " + at;
-            }
+    private String difference(Node leader, long endOffset) throws IOException {
+        for (Node other : without(List.of(leader))) {
+            String difference = ReplicaLogs.difference(leader.spec.data(), other.spec.data(), endOffset);
+            if (!difference.isEmpty()) return difference;
         }
         return "";
     }
 
-    /** Files are made longer ahead of need. */
-    private static boolean isRestZeros(Path file, long from) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(from);
-            for (byte[] part = in.readNBytes(1 << 20); part.length > 0; part = in.readNBytes(1 << 20)) {
-                for (byte value : part) if (value != 0) return false;
-            }
-            return true;
+    static long logEnd(Node node) throws InterruptedException {
+        for (int attempt = 0; attempt < 20; attempt++) {
+            Matcher end = LOG_END.matcher(status(node));
+            if (end.find() && !end.group(1).equals("0")) return Long.parseLong(end.group(1));
+            Thread.sleep(200);
         }
-    }
-
-    private static List<Path> segments(Node node) throws IOException {
-        try (Stream<Path> files = Files.list(node.spec.data().resolve("commitlog"))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .sorted()
-                    .toList();
-        }
+        throw new RigException(node + " does not say where its log ends");
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.bench.rig;
 
+import java.io.IOException;
 import java.time.Duration;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
 
@@ -43,8 +44,8 @@ interface XaTarget {
         };
     }
 
-    static XaTarget cluster(Rig rig, int brokers) throws InterruptedException {
-        ClusterProcesses cluster = new ClusterProcesses(rig, brokers);
+    static XaTarget cluster(Rig rig, int brokers) throws InterruptedException, IOException {
+        ClusterProcesses cluster = new ClusterProcesses(rig, brokers, null, false);
         cluster.start();
         return new XaTarget() {
             private Node leader;

@@ -1,7 +1,6 @@
 package org.larchmq.bench.rig;
 
 import jakarta.jms.Connection;
-import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -11,41 +10,44 @@ import jakarta.jms.Session;
 import java.util.BitSet;
 import org.larchmq.bench.support.Jndi;
 
-/** Non-persistent messages that wait in a queue while brokers hand over to each other in order: none may be lost. */
-final class NonPersistentQueue {
-    private static final String NAME = "resting";
-    private static final int RECEIVE_MILLIS = 5_000;
+/** Numbered messages that wait in a queue while something happens to the brokers: none may be lost. */
+final class RestingQueue {
+    
+    private static final int RECEIVE_MILLIS = 15_000, SURPLUS_MILLIS = 500;
 
     private final String jndiFactory;
     private final String url;
+    private final int deliveryMode;
     private int sent;
 
-    NonPersistentQueue(String jndiFactory, String url) {
+    RestingQueue(String jndiFactory, String url, int deliveryMode) {
+        this.deliveryMode = deliveryMode;
         this.jndiFactory = jndiFactory;
         this.url = url;
     }
 
     void send(int messages) throws JMSException {
-        try (Connection connection = connect()) {
+        try (Connection connection = connect(url)) {
             Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            MessageProducer producer = session.createProducer(session.createQueue(NAME));
-            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            MessageProducer producer = session.createProducer(session.createQueue("resting" + deliveryMode));
+            producer.setDeliveryMode(deliveryMode);
             for (int i = 0; i < messages; i++) producer.send(session.createTextMessage("" + sent++));
         }
     }
 
-    /** Takes all. Returns what is wrong; empty when each came once. */
-    String drain() throws JMSException {
+    /** Takes all from the broker at a URL. Returns what is wrong; empty when each came once. */
+    String drain(String from) throws JMSException {
+        if (sent == 0) return "";
         BitSet came = new BitSet();
         int twice = 0;
-        try (Connection connection = connect()) {
+        try (Connection connection = connect(from)) {
             Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-            Queue queue = session.createQueue(NAME);
+            Queue queue = session.createQueue("resting" + deliveryMode);
             MessageConsumer consumer = session.createConsumer(queue);
             connection.start();
             for (Message next = consumer.receive(RECEIVE_MILLIS);
                     next != null;
-                    next = consumer.receive(RECEIVE_MILLIS)) {
+                    next = consumer.receive(came.cardinality() < sent ? RECEIVE_MILLIS : SURPLUS_MILLIS)) {
                 int number = Integer.parseInt(next.getBody(String.class));
                 if (came.get(number)) twice++;
                 came.set(number);
@@ -54,14 +56,14 @@ final class NonPersistentQueue {
         int lost = sent - came.cardinality();
         return lost + twice == 0
                 ? ""
-                : lost + " of " + sent + " non-persistent messages are lost, " + twice + " came twice";
+                : lost + " of " + sent + " resting messages are lost, " + twice + " came twice";
     }
 
     int sent() {
         return sent;
     }
 
-    private Connection connect() throws JMSException {
-        return Jndi.connectionFactory(jndiFactory, url, "ConnectionFactory").createConnection();
+    private Connection connect(String to) throws JMSException {
+        return Jndi.connectionFactory(jndiFactory, to, "ConnectionFactory").createConnection();
     }
 }

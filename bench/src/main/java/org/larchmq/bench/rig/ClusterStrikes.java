@@ -1,0 +1,119 @@
+package org.larchmq.bench.rig;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.io.IOException;
+import java.util.List;
+import org.larchmq.bench.rig.ClusterProcesses.Node;
+import org.larchmq.bench.rig.ClusterFault.Harm;
+import org.larchmq.bench.rig.ClusterFault.Victims;
+/**
+ * Harms brokers, waits until the cluster has answered, and takes the harm back.
+ *
+ * @param network null unless the run has faults of the network
+ * @param disks   null unless it has faults of disks
+ */
+record ClusterStrikes(Rig rig, ClusterProcesses cluster, ClusterNetwork network, ClusterDisks disks, ClusterChanges changes, SteadyLoad load) {
+    /** Longer than the lease, and than the silence that ends a link. */
+    private static final int FOLLOWER_MILLIS = 3_500;
+    /** More than a broker has prepared for its log. */
+    private static final long BALLAST_BYTES = 24 << 20;
+
+    /** Returns when all brokers run again. */
+    void strike(ClusterFault fault) throws InterruptedException, IOException {
+        Node leader = cluster.awaitLeader();
+        List<Node> victims = victims(fault.victims, leader);
+        ClusterChanges.Step harm = () -> {
+            begin(fault.harm, victims);
+            if (fault.victims == Victims.LEADER && fault.harm.isGentle()) cluster.awaitLeader(cluster.without(victims));
+        };
+        if (fault.victims == Victims.FOLLOWERS) {
+            harm.run();
+            Thread.sleep(FOLLOWER_MILLIS);
+        } else if (fault.harm.isGentle()) {
+            changes.whileHandingOver(harm);
+        } else {
+            changes.silenceLeader(harm);
+        }
+        if (fault.victims != Victims.ALL) load.awaitNextSteps(); // while the harm lasts
+        Thread.sleep(rig.random.nextInt(1_000));
+        long begunNanos = System.nanoTime();
+        end(fault.harm, victims);
+        cluster.awaitLeader();
+        if (fault.victims == Victims.ALL) rig.say("    served %,d ms after the start", (System.nanoTime() - begunNanos) / 1_000_000);
+    }
+
+    /** Strikes followers and then the leader, so that no majority is left, and has the followers come back first. */
+    void mix(List<ClusterFault> faults) throws InterruptedException, IOException {
+        Harm ofFollowers = any(faults, Victims.FOLLOWERS);
+        Harm ofLeader = any(faults, Victims.LEADER);
+        rig.say("    %s of followers, %s of the leader", ofFollowers, ofLeader);
+        Node leader = cluster.awaitLeader();
+        List<Node> followers = victims(Victims.FOLLOWERS, leader);
+        begin(ofFollowers, followers);
+        Thread.sleep(rig.random.nextInt(FOLLOWER_MILLIS));
+        changes.silenceLeader(() -> begin(ofLeader, List.of(leader)));
+        Thread.sleep(FOLLOWER_MILLIS);
+        end(ofFollowers, followers);
+        load.awaitNextSteps();
+        end(ofLeader, List.of(leader));
+    }
+
+    private Harm any(List<ClusterFault> faults, Victims of) {
+        List<Harm> harms = faults.stream().filter(fault -> fault.victims == of && !fault.harm.isGentle()).map(fault -> fault.harm).toList();
+        return harms.isEmpty() ? Harm.KILL : harms.get(rig.random.nextInt(harms.size()));
+    }
+
+    private List<Node> victims(Victims which, Node leader) {
+        if (which != Victims.FOLLOWERS) return which == Victims.ALL ? cluster.nodes() : List.of(leader);
+        List<Node> followers = new ArrayList<>(cluster.without(List.of(leader)));
+        Collections.shuffle(followers, rig.random);
+        return followers.subList(0, followers.size() / 2);
+    }
+
+    private void begin(Harm harm, List<Node> victims) throws InterruptedException, IOException {
+        if (harm == Harm.KILL || harm == Harm.POWER) signal("KILL", victims); // all at the same moment
+        for (Node victim : victims) {
+            switch (harm) {
+                case KILL, POWER -> victim.process.kill();
+                case PAUSE -> signal("STOP", List.of(victim));
+                case STOP -> victim.process.stop(Rig.STOP_LIMIT);
+                case CUT, ISOLATE, DEAF, MUTE -> cut(harm, victim.number);
+                case FULL -> disks.fill(victim);
+                case HANG -> disks.hang(victim);
+                case CLOCK -> WallClock.set(victim.clockFile(), rig.random.nextBoolean() ? 3_600 : -3_600);
+            }
+        }
+        if (harm == Harm.POWER) disks.losePower(victims);
+        if (harm == Harm.FULL) new Ballast(rig, cluster).send(BALLAST_BYTES);
+    }
+
+    private void cut(Harm harm, int victim) throws InterruptedException {
+        for (int other = harm == Harm.CUT ? ClusterNetwork.CLIENTS : 0; other < cluster.nodes().size(); other++) {
+            if (other == victim) continue;
+            if (harm != Harm.DEAF) network.drop(victim, other);
+            if (harm != Harm.MUTE) network.drop(other, victim);
+        }
+    }
+
+    private void end(Harm harm, List<Node> victims) throws InterruptedException, IOException {
+        switch (harm) {
+            case KILL, POWER, STOP -> cluster.startAgain(victims);
+            case PAUSE -> signal("CONT", victims);
+            case CUT, ISOLATE, DEAF, MUTE -> network.heal();
+            case FULL, HANG -> {
+                for (Node victim : victims) disks.heal(victim);
+            }
+            case CLOCK -> {
+                for (Node victim : victims) WallClock.set(victim.clockFile(), 0);
+            }
+        }
+        if (harm == Harm.FULL) new Ballast(rig, cluster).take();
+    }
+
+    private static void signal(String name, List<Node> nodes) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + name));
+        for (Node node : nodes) command.add(Long.toString(node.process.pid()));
+        Shell.mustRun(command.toArray(String[]::new));
+    }
+}
