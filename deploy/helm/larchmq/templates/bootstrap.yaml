@@ -1,0 +1,9 @@
+# Kept apart from the pods, so that a change restarts none of them.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "larchmq.labels" . | nindent 4 }}
+data:
+  BOOTSTRAP: {{ .Values.bootstrap | quote }}

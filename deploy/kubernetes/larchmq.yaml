@@ -1,0 +1,191 @@
+---
+# Source: larchmq/templates/disruption-budget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: larchmq
+  namespace: default
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: larchmq
+      app.kubernetes.io/instance: larchmq
+
+---
+# Source: larchmq/templates/bootstrap.yaml
+# Kept apart from the pods, so that a change restarts none of them.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: larchmq
+  namespace: default
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+data:
+  BOOTSTRAP: "false"
+
+---
+# Source: larchmq/templates/services.yaml
+# Gives each broker its name, also before it is ready: it becomes ready only with the others.
+apiVersion: v1
+kind: Service
+metadata:
+  name: larchmq-brokers
+  namespace: default
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+  ports:
+    - {name: links, port: 5682}
+    - {name: clients, port: 5683}
+    - {name: jgroups, port: 5684}
+---
+# Source: larchmq/templates/services.yaml
+# Where clients begin. Any broker sends them on to the leader.
+apiVersion: v1
+kind: Service
+metadata:
+  name: larchmq
+  namespace: default
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+spec:
+  selector:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+  ports:
+    - {name: clients, port: 5683}
+
+---
+# Source: larchmq/templates/statefulset.yaml
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: larchmq
+  namespace: default
+  labels:
+    app.kubernetes.io/name: larchmq
+    app.kubernetes.io/instance: larchmq
+spec:
+  serviceName: larchmq-brokers
+  replicas: 3
+  # No broker is ready without a majority, so all start together. Updates still go one by one.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: larchmq
+      app.kubernetes.io/instance: larchmq
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: larchmq
+        app.kubernetes.io/instance: larchmq
+    spec:
+      terminationGracePeriodSeconds: 120
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets: []
+      nodeSelector: {}
+      tolerations: []
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: larchmq
+                  app.kubernetes.io/instance: larchmq
+      containers:
+        - name: broker
+          image: "larchmq:0.1.0-SNAPSHOT"
+          command:
+            - sh
+            - -ec
+            - |
+              install -D -m 600 /etc/larchmq/users/users.yaml /tmp/users.yaml
+              case "$BOOTSTRAP $POD" in true*-0) set -- --bootstrap "$@" ;; esac
+              exec larchmq start "$@"
+            - larchmq
+          args:
+            - --data=/var/lib/larchmq/data
+            - --host=0.0.0.0
+            - --cluster=larchmq
+            - --set=cluster.replicas=3
+            - --set=cluster.advertise=$(POD).larchmq-brokers.default.svc.cluster.local
+            - --set=cluster.members=*.larchmq-brokers.default.svc.cluster.local
+            - --set=cluster.seeds=larchmq-0.larchmq-brokers.default.svc.cluster.local:5682,larchmq-1.larchmq-brokers.default.svc.cluster.local:5682,larchmq-2.larchmq-brokers.default.svc.cluster.local:5682
+            - --set=cluster.discovery=dns:larchmq-brokers.default.svc.cluster.local
+            - --set=tls.certificate=/etc/larchmq/tls/tls.crt
+            - --set=tls.key=/etc/larchmq/tls/tls.key
+            - --set=tls.trust=/etc/larchmq/tls/ca.crt
+            - --set=security.anonymous=false
+            - --set=security.usersFile=/tmp/users.yaml
+          envFrom:
+            - configMapRef: {name: larchmq}
+          env:
+            - name: POD
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            # A pod comes back with another address, and Java would remember the old one for 30 s.
+            - name: LARCHMQ_JAVA_OPTS
+              value: -Dsun.net.inetaddr.ttl=2
+          ports:
+            - {name: links, containerPort: 5682}
+            - {name: clients, containerPort: 5683}
+            - {name: jgroups, containerPort: 5684}
+          # Ready means in step, so that neither an update nor an eviction takes the next broker too early.
+          # There is no liveness probe: a broker that cannot go on ends its process.
+          readinessProbe:
+            exec:
+              command: [larchmq, cluster, ready, --data=/var/lib/larchmq/data]
+            periodSeconds: 15
+            timeoutSeconds: 14
+            failureThreshold: 2
+          resources:
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/larchmq}
+            - {name: tls, mountPath: /etc/larchmq/tls, readOnly: true}
+            - {name: users, mountPath: /etc/larchmq/users, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: tls
+          secret: {secretName: larchmq-tls}
+        - name: users
+          secret: {secretName: larchmq-users}
+        - name: tmp
+          emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 20Gi
