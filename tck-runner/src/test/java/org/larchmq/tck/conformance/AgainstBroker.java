@@ -35,6 +35,9 @@ public abstract class AgainstBroker {
     static final LarchMQExtension BROKER =
             new LarchMQExtension(EmbeddedLarchMQ.builder().user(USER, PASSWORD));
 
+    /** New brokers that the tests use in place of that one; see tck-runner/cluster. */
+    private static final String ELSEWHERE = System.getProperty("conformance.uri");
+
     private static int lastName;
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -47,17 +50,17 @@ public abstract class AgainstBroker {
     }
 
     protected static LarchConnectionFactory factory() {
-        return BROKER.connectionFactory();
+        return ELSEWHERE == null ? BROKER.connectionFactory() : new LarchConnectionFactory(ELSEWHERE);
     }
 
     /** Where the broker of the class listens. */
     protected static String uri() {
-        return BROKER.uri();
+        return ELSEWHERE == null ? BROKER.uri() : ELSEWHERE;
     }
 
     /** Options as in a URI, such as {@code prefetch=0&clientId=x}. */
     protected static ConnectionFactory factory(String options) {
-        return new LarchConnectionFactory(BROKER.uri() + "?" + options);
+        return new LarchConnectionFactory(uri() + "?" + options);
     }
 
     /** Closes a resource after the test, the last one first. */
