@@ -1,5 +1,6 @@
 package org.larchmq.broker.upkeep;
 
+import org.larchmq.store.log.LogScrub;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,6 +79,20 @@ public final class Scrub implements Runnable {
             stage = "ended by an error";
             LOG.warn("The data directory could not be checked to the end: {}", e.getMessage());
         }
+    }
+
+    /** Checks the log of a replica once more, on the calling thread, and says nothing unless it is damaged. */
+    public void runAgain(LogScrub log) {
+        pace.resume();
+        try {
+            log.run(pace, fault -> loop.execute(() -> report(fault)));
+        } catch (CancellationException | RejectedExecutionException stopped) {
+            stage = "stopped";
+        }
+    }
+
+    public boolean isStopped() {
+        return stage.equals("stopped");
     }
 
     /** No file of the store is read any more once the current read is over. */

@@ -10,7 +10,6 @@ import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
 import org.larchmq.broker.upkeep.Checkpointer;
 import org.larchmq.broker.upkeep.FollowerStore;
-import org.larchmq.broker.upkeep.Scrub;
 import org.larchmq.cluster.disk.StoreLog;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -57,7 +56,7 @@ final class Life {
     private final Flusher flusher;
     private final Checkpointer checkpointer;
     private final Quorum quorum;
-    private final Scrub scrub;
+    private final DamageWatch damage;
 
     private ShardRuntime shard;
     private Runnable committed = () -> {};
@@ -108,23 +107,13 @@ final class Life {
         this.seenMark = quorum.mark();
         checkpointer.keepForOthers(() -> log.keepFrom(quorum));
         loop.executeLater(this::syncProof, PROOF_MILLIS);
-        this.scrub = store.scrub(settings.store(), loop, place.clock());
+        this.damage = new DamageWatch(this, store, loop, store.scrub(settings.store(), loop, place.clock()));
         log.onDamage((from, to) -> quorum.damaged(from, to, now.getAsLong()));
-        startScrub();
+        damage.start();
     }
 
-    /** Until a shard has its own. */
-    private void startScrub() {
-        scrub.mendedBy(this::damaged);
-        if (!scrub.isOn()) return;
-        Thread thread = new Thread(scrub, "larchmq-scrub");
-        thread.setDaemon(true);
-        thread.setPriority(Thread.MIN_PRIORITY);
-        thread.start();
-    }
-
-    private void damaged(long from, long to) {
-        if (!store.log().mendAlone(from, to)) quorum.damaged(from, to, now.getAsLong());
+    DamageWatch damage() {
+        return damage;
     }
 
     private long unflushedBytes() {
@@ -194,8 +183,8 @@ final class Life {
         } catch (RefusedRange e) {
             report("What the leader sent is not taken", e);
         } catch (StoreException e) {
-            if (!e.error().isPassing()) throw e;
-            report("This replica falls behind", e);
+            if (e.error().isPassing()) report("This replica falls behind", e);
+            else log.failIfDamaged(e);
         }
         if (log.isOver(quorum)) {
             end();
@@ -261,7 +250,7 @@ final class Life {
     private void apply() {
         applying = false;
         if (log.leads()) return; // all was applied when it began to lead
-        boolean more = store.apply(quorum.mark());
+        boolean more = log.apply(quorum.mark());
         log.learnVoters();
         if (log.isDifferent()) {
             end();
@@ -316,8 +305,7 @@ final class Life {
         CommitPolicy policy = new ByQuorum();
         log.leading().heedPressure(quorum::pressureOfOthers);
         shard = new ShardRuntime(settings, around, host, new ShardRuntime.Leading(log.leading(), checkpointer, policy));
-        scrub.stop();
-        shard.scrub().mendedBy(this::damaged);
+        shard.scrub().mendedBy(damage::damaged);
     }
 
     /** Committed is what the quorum says. */
@@ -376,7 +364,7 @@ final class Life {
     void end() {
         if (isOver) return;
         isOver = true;
-        scrub.stop();
+        damage.stop();
         if (!log.isDiscarded()) store.log().keepProof(quorum.mark());
         if (shard != null) shard.depose();
         loop.end();

@@ -1,5 +1,7 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +114,23 @@ final class LogOfLife implements StoreLog.OwnEntries {
                         + " with the logs of all brokers",
                 store.difference());
         return failed = true;
+    }
+
+    /** Applies some committed entries; returns whether there are more. */
+    boolean apply(long mark) {
+        try {
+            return store.apply(mark);
+        } catch (StoreException e) {
+            failIfDamaged(e);
+            return false;
+        }
+    }
+
+    /** Ends this life when an entry went bad before it was applied: recovery cuts it, and it is fetched again. Throws anything else. */
+    void failIfDamaged(StoreException e) {
+        if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+        LOG.warn("The log is damaged, and this replica opens it again to fetch that part anew: {}", e.getMessage());
+        failed = true;
     }
 
     /** From where on others may need the log. A follower cannot know, and deletes what its leader has deleted. */

@@ -199,7 +199,7 @@ public final class Member implements Exchange, Life.Listener {
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
         voting.grow(life);
-        if (isUnwilling) voting.successor(life, health, true).ifPresent(this::handOver);
+        if (isUnwilling || life.damage().hasFailedRead()) voting.successor(life, health, true).ifPresent(this::handOver);
     }
 
     private void sayHowItIs() {

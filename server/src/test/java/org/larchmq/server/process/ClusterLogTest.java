@@ -1,5 +1,7 @@
 package org.larchmq.server.process;
 
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.ConnectionFactory;
@@ -65,6 +67,36 @@ class ClusterLogTest {
                 "another one leads",
                 () -> status(second).contains("leader=127") || status(third).contains("leader=127"));
         assertThat(receive(leader, "kept", 10)).isEqualTo(10);
+    }
+
+    @Test
+    void aMessageThatIsDamagedAtTheLeaderComesFromAnotherBroker() throws Exception {
+        Broker first = start("first", List.of());
+        start("second", List.of(first.clusterAddress()));
+        await("both are replicas", () -> status(first).contains("replicas=2"));
+        send(first, "kept", 10);
+        send(first, "later", 3_000); // so that the first ones are read from the disk
+        Path segment = directory.resolve("first/commitlog").resolve(segments("first").get(0));
+        flip(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("x".repeat(1_000)));
+        assertThat(receive(first, "kept", 10)).isEqualTo(10);
+    }
+
+    @Test
+    void aFlippedBitInTheHeaderOfASegmentCostsAReplicaNothing() throws Exception {
+        Broker first = start("first", List.of());
+        send(first, "kept", 2_000);
+        first.stop();
+        flip(directory.resolve("first/commitlog").resolve(segments("first").get(0)), 33);
+        assertThat(receive(start("first", List.of()), "kept", 2_000)).isEqualTo(2_000);
+    }
+
+    private static void flip(Path path, long position) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(position);
+            int value = file.read();
+            file.seek(position);
+            file.write(value ^ 4);
+        }
     }
 
     private Broker start(String name, List<String> seeds) throws Exception {

@@ -38,6 +38,11 @@ public final class RatePace implements ReadPace {
         resumedAtNanos = clock.nanoTime();
     }
 
+    /** Goes on after a break, which does not count as work. */
+    public void resume() {
+        resumedAtNanos = clock.nanoTime();
+    }
+
     /** Computes how long to rest after reading a number of bytes in a time. */
     long restNanos(int bytes, long workedNanos) {
         long perRate = (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1)) - workedNanos;

@@ -17,6 +17,7 @@ public final class LogScrub {
     private final SegmentFiles files;
     private final EntryChecksum checksum = EntryChecksum.crc32c(); // of its own: the log's belongs to its owner
     private final long end;
+    private final boolean isCommitted;
     private ReadPace pace;
     private Consumer<VerifyReport.Fault> report;
     private LogScanner scanner;
@@ -24,6 +25,12 @@ public final class LogScrub {
 
     /** @param end the physicalOffset after the last entry to check */
     LogScrub(SegmentFiles files, long end) {
+        this(files, end, false);
+    }
+
+    /** @param isCommitted whether no entry before the end can be taken back */
+    LogScrub(SegmentFiles files, long end, boolean isCommitted) {
+        this.isCommitted = isCommitted;
         this.files = files;
         this.end = end;
     }
@@ -97,7 +104,7 @@ public final class LogScrub {
 
     private void found(Segment segment, long from, long to, String what) {
         boolean deletedMeanwhile = files.find(segment.baseOffset()) != segment;
-        if (deletedMeanwhile || from >= files.cutFrom()) return;
+        if (deletedMeanwhile || !isCommitted && from >= files.cutFrom()) return;
         report.accept(new VerifyReport.Fault(segment.file(), from - segment.baseOffset(), from, to - from, what));
     }
 

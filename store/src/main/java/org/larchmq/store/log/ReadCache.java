@@ -1,5 +1,7 @@
 package org.larchmq.store.log;
 
+import java.util.function.LongConsumer;
+import org.larchmq.store.io.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -21,6 +23,7 @@ final class ReadCache {
     private ByteBuffer oversized = ByteBuffer.allocateDirect(0);
     private Range last;
     private long uses;
+    private LongConsumer damage = offset -> {};
 
     ReadCache(SegmentFiles files, EntryChecksum checksum, int rangeBytes, int rangeCount) {
         this.files = files;
@@ -109,7 +112,7 @@ final class ReadCache {
     private ByteBuffer verified(Range range, long offset, int sizeBytes) {
         int at = (int) (offset - range.offset);
         if (at + EntryFormat.aligned(sizeBytes) > range.bytes) {
-            throw range.segment.failure(StoreError.DAMAGED_ENTRY, offset, "the file ends inside the entry");
+            throw damaged(range.segment, offset, "the file ends inside the entry");
         }
         verify(range.memory, at, range.segment, offset, sizeBytes);
         return payload(range.view, at, sizeBytes);
@@ -121,7 +124,7 @@ final class ReadCache {
         int count = segment.read(oversized.clear().limit(needed), offset);
         oversized.clear();
         if (count < needed) {
-            throw segment.failure(StoreError.DAMAGED_ENTRY, offset, "the file ends inside the entry");
+            throw damaged(segment, offset, "the file ends inside the entry");
         }
         verify(oversized, 0, segment, offset, sizeBytes);
         return payload(oversized, 0, sizeBytes);
@@ -132,16 +135,25 @@ final class ReadCache {
                 && memory.getInt(at + EntryFormat.SIZE_BYTES) == sizeBytes;
         if (!itself) {
             String detail = "no entry of " + sizeBytes + " bytes starts at physicalOffset " + offset;
-            throw segment.failure(StoreError.DAMAGED_ENTRY, offset, detail);
+            throw damaged(segment, offset, detail);
         }
         int crc = memory.getInt(at + EntryFormat.CRC);
         if (crc != EntryFormat.crc(memory, at, EntryFormat.aligned(sizeBytes), offset, checksum)) {
             String detail = "the checksum of the entry at physicalOffset " + offset + " differs";
-            throw segment.failure(StoreError.DAMAGED_ENTRY, offset, detail);
+            throw damaged(segment, offset, detail);
         }
     }
 
     private static ByteBuffer payload(ByteBuffer view, int at, int sizeBytes) {
         return view.clear().order(ByteOrder.BIG_ENDIAN).limit(at + sizeBytes).position(at + EntryFormat.HEADER_BYTES);
+    }
+
+    void onDamage(LongConsumer listener) {
+        damage = listener;
+    }
+
+    private StoreException damaged(Segment segment, long offset, String detail) {
+        damage.accept(offset);
+        return segment.failure(StoreError.DAMAGED_ENTRY, offset, detail);
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.store.log;
 
+import java.util.function.LongConsumer;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -168,6 +169,16 @@ public final class ReplicaLog {
     }
 
     // ---- damage
+
+    /** Makes a check of what is committed and flushed by now, to be run on any thread. */
+    public LogScrub scrubCommitted() {
+        return new LogScrub(files, Math.min(mark(), flushedOffset()), true);
+    }
+
+    /** Names who is told the physicalOffset of each entry that {@link CommitLog#read} finds damaged. */
+    public void onDamagedRead(LongConsumer listener) {
+        reads.onDamage(listener);
+    }
 
     /** Writes what needs no other replica: a segment's header, or the zeros after its last entry. See {@link LogScrub}. */
     public boolean mendAlone(long from, long to) {

@@ -278,6 +278,8 @@ final class SegmentFiles implements AutoCloseable {
     private Segment identify(DiskFile file, String path, long baseOffset, long room) {
         ByteBuffer header = ByteBuffer.allocate(SegmentHeader.HEADER_BYTES);
         boolean complete = file.read(header, 0) == SegmentHeader.HEADER_BYTES;
+        // a replica goes on by itself: its scrub reports the header, and writes it again
+        if (complete && FlushProof.exists(disk, directory)) SegmentHeader.correctOneBit(header.clear(), checksum);
         boolean whole = complete && SegmentHeader.isWhole(header.clear(), checksum);
         if (whole && header.getInt(SegmentHeader.VERSION) != SegmentHeader.CURRENT_VERSION) {
             String detail = "the segment has version " + header.getInt(SegmentHeader.VERSION) + ", this release reads "

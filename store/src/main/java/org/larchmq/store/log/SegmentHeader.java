@@ -56,4 +56,16 @@ final class SegmentHeader {
     static boolean isWhole(ByteBuffer header, EntryChecksum checksum) {
         return header.getInt(MAGIC) == MAGIC_VALUE && header.getInt(CRC) == checksum.of(header, MAGIC, HEADER_BYTES);
     }
+
+    /** Corrects a single flipped bit: over 64 bytes, the checksum tells which one it is. Leaves any other damage as it is. */
+    static void correctOneBit(ByteBuffer header, EntryChecksum checksum) {
+        if (isWhole(header, checksum)) return;
+        for (int at = 0; at < HEADER_BYTES; at++) {
+            byte found = header.get(at);
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                if (isWhole(header.put(at, (byte) (found ^ 1 << bit)), checksum)) return;
+            }
+            header.put(at, found);
+        }
+    }
 }
