@@ -1,7 +1,5 @@
 package org.larchmq.broker;
 
-import org.larchmq.broker.journal.EntryKinds;
-import org.larchmq.cluster.link.Release;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
@@ -17,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.larchmq.broker.commit.Flusher;
+import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -24,6 +23,7 @@ import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
+import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.member.CannotJoin;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Directory;
@@ -227,7 +227,7 @@ public final class Broker implements AutoCloseable {
                             + " store.flush at sync",
                     null);
         }
-        
+
         endpoint = newEndpoint();
         Workplace place = new Workplace(
                 disk, Clock.system(), Randomness.secure(), loop, flushThread, checkpointThread, spaceThread);

@@ -1,10 +1,10 @@
 package org.larchmq.broker;
 
-import java.util.function.Function;
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.cluster.link.Addresses;
@@ -46,12 +46,17 @@ final class ClusterFront implements Front {
         serving.accept(shard);
         ClusterView view = view(standing, Card::clientAddress);
         // all brokers of a cluster have the same data
-        endpoint.serve(new Serving.Here(shard.shard().door(), new UUID(standing.clusterId(), 0), view, view(standing, Card::tlsAddress)));
+        endpoint.serve(new Serving.Here(
+                shard.shard().door(), new UUID(standing.clusterId(), 0), view, view(standing, Card::tlsAddress)));
     }
 
     private static ClusterView view(Standing standing, Function<Card, String> port) {
-        List<BrokerAddress> brokers = standing.members().stream().map(port).map(ClusterFront::address)
-                .filter(Objects::nonNull).limit(ClusterView.MOST_BROKERS).toList();
+        List<BrokerAddress> brokers = standing.members().stream()
+                .map(port)
+                .map(ClusterFront::address)
+                .filter(Objects::nonNull)
+                .limit(ClusterView.MOST_BROKERS)
+                .toList();
         return new ClusterView(standing.epoch(), LEASE_MILLIS, brokers);
     }
 
@@ -61,7 +66,10 @@ final class ClusterFront implements Front {
         endpoint.serve(
                 standing.leader() == null
                         ? new Serving.Nobody(standing.missing())
-                        : new Serving.Elsewhere(standing.epoch(), address(standing.leader().clientAddress()), address(standing.leader().tlsAddress())));
+                        : new Serving.Elsewhere(
+                                standing.epoch(),
+                                address(standing.leader().clientAddress()),
+                                address(standing.leader().tlsAddress())));
     }
 
     private static BrokerAddress address(String text) {

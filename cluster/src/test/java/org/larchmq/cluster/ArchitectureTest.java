@@ -62,6 +62,12 @@ class ArchitectureTest {
 
     @Test
     void onlyTheGroupKnowsJGroups() {
-        classes().that().resideOutsideOfPackage("org.larchmq.cluster.group").should().onlyDependOnClassesThat().resideOutsideOfPackage("org.jgroups..").check(classes);
+        classes()
+                .that()
+                .resideOutsideOfPackage("org.larchmq.cluster.group")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideOutsideOfPackage("org.jgroups..")
+                .check(classes);
     }
 }

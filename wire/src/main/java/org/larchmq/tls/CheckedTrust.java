@@ -1,8 +1,9 @@
 package org.larchmq.tls;
 
-import java.security.cert.X509Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.X509TrustManager;
+
 /** Trusts the certificates that another trust manager trusts and that pass a {@link PeerCheck}. */
 record CheckedTrust(X509TrustManager signed, PeerCheck peers, X509Certificate own) implements X509TrustManager {
     @Override

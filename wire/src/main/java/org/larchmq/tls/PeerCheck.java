@@ -1,7 +1,8 @@
 package org.larchmq.tls;
 
-import java.security.cert.X509Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+
 /** Decides whether the other end of a connection is let in, after its certificate was found to be trusted. */
 @FunctionalInterface
 public interface PeerCheck {

@@ -1,7 +1,7 @@
 package org.larchmq.bench.hostile;
 
-import java.net.InetSocketAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 
 /** Asks a broker by hand-made frames what an application does not get to know. */
 public final class Handshakes {

@@ -72,7 +72,8 @@ final class RawPeer implements AutoCloseable {
         this(new InetSocketAddress("127.0.0.1", port), TIMEOUT_MILLIS, receiveBufferBytes, sent);
     }
 
-    RawPeer(InetSocketAddress broker, int connectMillis, int receiveBufferBytes, Consumer<byte[]> sent) throws IOException {
+    RawPeer(InetSocketAddress broker, int connectMillis, int receiveBufferBytes, Consumer<byte[]> sent)
+            throws IOException {
         this.sent = sent;
         new SecureRandom().nextBytes(secret);
         if (receiveBufferBytes > 0) socket.setReceiveBufferSize(receiveBufferBytes);

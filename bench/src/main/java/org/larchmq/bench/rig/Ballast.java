@@ -2,8 +2,9 @@ package org.larchmq.bench.rig;
 
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
-import org.larchmq.bench.support.Jndi;
 import jakarta.jms.Queue;
+import org.larchmq.bench.support.Jndi;
+
 /** Large messages that make the log of a cluster grow, and that no history knows of. */
 record Ballast(Rig rig, ClusterProcesses cluster) {
     private static final int MESSAGE_BYTES = 128 << 10, RECEIVE_MILLIS = 500;
@@ -13,7 +14,8 @@ record Ballast(Rig rig, ClusterProcesses cluster) {
             Queue queue = context.createQueue("ballast");
             byte[] body = new byte[MESSAGE_BYTES];
             rig.random.nextBytes(body);
-            for (long sent = 0; sent < bytes; sent += MESSAGE_BYTES) context.createProducer().send(queue, body);
+            for (long sent = 0; sent < bytes; sent += MESSAGE_BYTES)
+                context.createProducer().send(queue, body);
         }
     }
 
@@ -25,6 +27,7 @@ record Ballast(Rig rig, ClusterProcesses cluster) {
     }
 
     private JMSContext connect() {
-        return Jndi.connectionFactory(rig.jndiFactory, cluster.url(), "ConnectionFactory").createContext();
+        return Jndi.connectionFactory(rig.jndiFactory, cluster.url(), "ConnectionFactory")
+                .createContext();
     }
 }

@@ -26,7 +26,14 @@ final class BrokerProcess implements AutoCloseable {
      * @param options {@code key=value} for --set; what begins with -- is an option of its own
      * @param prefix the command that runs the broker in its own process, such as nsenter; empty for none
      */
-    record Spec(Path home, Path data, int port, Path log, Map<String, String> environment, List<String> options, List<String> prefix) {
+    record Spec(
+            Path home,
+            Path data,
+            int port,
+            Path log,
+            Map<String, String> environment,
+            List<String> options,
+            List<String> prefix) {
         Spec(Path home, Path data, int port, Path log, Map<String, String> environment, List<String> options) {
             this(home, data, port, log, environment, options, List.of());
         }

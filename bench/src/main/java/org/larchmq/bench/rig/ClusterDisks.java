@@ -1,11 +1,12 @@
 package org.larchmq.bench.rig;
 
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
-import org.larchmq.bench.rig.ClusterProcesses.Node;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.larchmq.bench.rig.ClusterProcesses.Node;
+
 /** A disk for each broker that can fill up, hang and lose power: ext4 in a file on XFS, as in {@link PowerCut}. Needs root. */
 final class ClusterDisks {
     private static final long DISK_BYTES = 1L << 30;
@@ -18,7 +19,8 @@ final class ClusterDisks {
 
     ClusterDisks(Rig rig, List<Node> nodes) throws IOException, InterruptedException {
         images = rig.work.resolve("xfs");
-        LoopDisk.format(rig.work.resolve("xfs.img"), 4 * nodes.size() * DISK_BYTES, "mkfs.xfs", "-q", "-f", "-m", "reflink=1");
+        LoopDisk.format(
+                rig.work.resolve("xfs.img"), 4 * nodes.size() * DISK_BYTES, "mkfs.xfs", "-q", "-f", "-m", "reflink=1");
         rig.atEnd(() -> LoopDisk.unmount(images));
         LoopDisk.mount(rig.work.resolve("xfs.img"), images);
         for (Node node : nodes) {
@@ -41,7 +43,11 @@ final class ClusterDisks {
 
     void fill(Node node) throws InterruptedException {
         // fails when it has taken everything
-        Shell.run("fallocate", "-l", Long.toString(DISK_BYTES), mount(node).resolve("filler").toString());
+        Shell.run(
+                "fallocate",
+                "-l",
+                Long.toString(DISK_BYTES),
+                mount(node).resolve("filler").toString());
     }
 
     void hang(Node node) throws InterruptedException {
@@ -56,7 +62,8 @@ final class ClusterDisks {
 
     /** Takes from the disks of brokers that were just killed what the kernel had not written yet. */
     void losePower(List<Node> nodes) throws IOException, InterruptedException {
-        for (Node node : nodes) Shell.mustRun("cp", "--reflink=always", image(node).toString(), image(node) + ".cut");
+        for (Node node : nodes)
+            Shell.mustRun("cp", "--reflink=always", image(node).toString(), image(node) + ".cut");
         for (Node node : nodes) {
             LoopDisk.unmount(mount(node));
             Files.move(Path.of(image(node) + ".cut"), image(node), StandardCopyOption.REPLACE_EXISTING);

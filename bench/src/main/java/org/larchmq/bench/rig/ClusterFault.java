@@ -1,6 +1,7 @@
 package org.larchmq.bench.rig;
 
 import java.util.Set;
+
 /** What the rig "cluster" does to its brokers. Of five brokers, a fault of followers strikes two. */
 enum ClusterFault {
     KILL_LEADER(Harm.KILL, Victims.LEADER),
@@ -41,7 +42,11 @@ enum ClusterFault {
     /** A follower and its disk are gone: 'larchmq cluster replace'. */
     REPLACE;
 
-    enum Victims { LEADER, FOLLOWERS, ALL }
+    enum Victims {
+        LEADER,
+        FOLLOWERS,
+        ALL
+    }
 
     enum Harm {
         /** kill -9. */
@@ -66,7 +71,6 @@ enum ClusterFault {
         POWER,
         /** Its wall clock jumps by an hour. */
         CLOCK;
-
         static final Set<Harm> OF_NETWORK = Set.of(CUT, ISOLATE, DEAF, MUTE), OF_DISK = Set.of(FULL, HANG, POWER);
 
         /** Whether a leader hands over, and does not fall silent. */

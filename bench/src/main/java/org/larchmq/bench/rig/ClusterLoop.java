@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.larchmq.bench.rig.ClusterFault.Harm;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
 import org.larchmq.checker.HistoryWriter;
-import org.larchmq.bench.rig.ClusterFault.Harm;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,18 +21,17 @@ import picocli.CommandLine.Option;
                 "Faults of the processes, network, disks and clocks of a cluster under clients that were told one of them, and what"
                         + " operators do to it; then J1-J8, J10, no send or commit in doubt, and the same log everywhere.")
 final class ClusterLoop extends Rig {
-    
 
     private static final int NON_PERSISTENT = 100;
 
-    private static final Set<ClusterFault> ORDERLY = Set.of(ClusterFault.MOVE, ClusterFault.STOP_LEADER, ClusterFault.RESTART_ALL);
+    private static final Set<ClusterFault> ORDERLY =
+            Set.of(ClusterFault.MOVE, ClusterFault.STOP_LEADER, ClusterFault.RESTART_ALL);
 
     @Option(names = "--episodes", defaultValue = "20", description = "faults, one after the other")
     private int episodes;
 
     @Option(names = "--faults", split = ",", description = "${COMPLETION-CANDIDATES}; default: the first six in turn")
-    private List<ClusterFault> faults =
-            List.of(ClusterFault.values()).subList(0, 6);
+    private List<ClusterFault> faults = List.of(ClusterFault.values()).subList(0, 6);
 
     @Option(names = "--flips", defaultValue = "10", description = "bits that flip in one episode")
     private int flips;
@@ -146,8 +145,8 @@ final class ClusterLoop extends Rig {
         }
     }
 
-private void sayLongestSends() {
-longestSends.forEach((fault, millis) -> {
+    private void sayLongestSends() {
+        longestSends.forEach((fault, millis) -> {
             List<Long> sorted = millis.stream().sorted().toList();
             say(
                     "%-14s   longest send: median %,d ms, 99 of 100 below %,d ms, most %,d ms of %d",
@@ -157,5 +156,5 @@ longestSends.forEach((fault, millis) -> {
                     sorted.get(sorted.size() - 1),
                     sorted.size());
         });
-}
+    }
 }

@@ -1,8 +1,9 @@
 package org.larchmq.bench.rig;
 
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+
 /**
  * A network namespace for each broker, joined by a bridge in the rig's own. Packets are lost without a word, in one direction
  * between two ends, by giving the sender a wrong hardware address. That needs no packet filter, and no root under {@code unshare -rn}.
@@ -20,8 +21,9 @@ final class ClusterNetwork {
             if (Shell.find(tool).isEmpty()) throw new RigSkipped(tool + " is not installed");
         }
         if (Shell.isRoot() && Shell.mustRun(ipPath(), "link", "show", "up").isBlank()) return;
-        throw new RigSkipped("faults of the network need a network of their own; begin the command with 'unshare -rn', or"
-                + " as root with 'unshare -n'");
+        throw new RigSkipped(
+                "faults of the network need a network of their own; begin the command with 'unshare -rn', or"
+                        + " as root with 'unshare -n'");
     }
 
     private static String ipPath() {
@@ -54,7 +56,9 @@ final class ClusterNetwork {
 
     /** What a command begins with that is to run at an end. */
     List<String> enter(int end) {
-        return end == CLIENTS ? List.of() : List.of("nsenter", "-n", "-t", Long.toString(holders.get(end).pid()));
+        return end == CLIENTS
+                ? List.of()
+                : List.of("nsenter", "-n", "-t", Long.toString(holders.get(end).pid()));
     }
 
     void drop(int from, int to) throws InterruptedException {
@@ -62,7 +66,8 @@ final class ClusterNetwork {
     }
 
     void heal() throws InterruptedException {
-        for (int end = CLIENTS; end < holders.size(); end++) ip(end, "neighbour flush dev " + DEVICE + " nud permanent");
+        for (int end = CLIENTS; end < holders.size(); end++)
+            ip(end, "neighbour flush dev " + DEVICE + " nud permanent");
     }
 
     private void ip(int end, String arguments) throws InterruptedException {

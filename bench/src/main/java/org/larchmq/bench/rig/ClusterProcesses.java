@@ -1,13 +1,13 @@
 package org.larchmq.bench.rig;
 
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.larchmq.bench.hostile.ClusterQuestion;
 import org.larchmq.bench.hostile.Handshakes;
 
@@ -85,8 +85,14 @@ final class ClusterProcesses {
                     "network.insecure=" + (network != null),
                     "cluster.port=" + clusterPort,
                     "cluster.groupPort=" + (clusterPort + brokers));
-            var spec = new BrokerProcess.Spec(alone.home(), alone.data(), rig.port + i, directory.resolve("broker.log"),
-                    alone.environment(), alone.options(), network == null ? List.of() : network.enter(i));
+            var spec = new BrokerProcess.Spec(
+                    alone.home(),
+                    alone.data(),
+                    rig.port + i,
+                    directory.resolve("broker.log"),
+                    alone.environment(),
+                    alone.options(),
+                    network == null ? List.of() : network.enter(i));
             nodes.add(new Node(i, spec, host, clusterPort));
         }
     }
@@ -116,8 +122,7 @@ final class ClusterProcesses {
 
     /** For clients that are to know all of them at once. */
     String url() {
-        return "failover:("
-                + String.join(",", nodes.stream().map(Node::url).toList()) + ")";
+        return "failover:(" + String.join(",", nodes.stream().map(Node::url).toList()) + ")";
     }
 
     /** Starts a broker on what it has. */
@@ -137,7 +142,7 @@ final class ClusterProcesses {
         long until = System.nanoTime() + ELECTION_LIMIT.toNanos();
         while (System.nanoTime() < until) {
             for (Node node : among) {
- if (Handshakes.isWelcome(node.host, node.port(), ANSWER_MILLIS)) return node;
+                if (Handshakes.isWelcome(node.host, node.port(), ANSWER_MILLIS)) return node;
             }
             Thread.sleep(50);
         }
@@ -159,7 +164,8 @@ final class ClusterProcesses {
         String last = "";
         while (System.nanoTime() < until) {
             for (Node node : nodes) {
-                if (!node.process.isAlive()) throw new RigException(node + " has ended by itself:\n" + node.process.lastLines(15));
+                if (!node.process.isAlive())
+                    throw new RigException(node + " has ended by itself:\n" + node.process.lastLines(15));
             }
             last = status(awaitLeader());
             long inStep = last.lines()

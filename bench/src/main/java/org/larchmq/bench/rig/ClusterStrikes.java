@@ -1,19 +1,26 @@
 package org.larchmq.bench.rig;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.io.IOException;
 import java.util.List;
-import org.larchmq.bench.rig.ClusterProcesses.Node;
 import org.larchmq.bench.rig.ClusterFault.Harm;
 import org.larchmq.bench.rig.ClusterFault.Victims;
+import org.larchmq.bench.rig.ClusterProcesses.Node;
+
 /**
  * Harms brokers, waits until the cluster has answered, and takes the harm back.
  *
  * @param network null unless the run has faults of the network
  * @param disks   null unless it has faults of disks
  */
-record ClusterStrikes(Rig rig, ClusterProcesses cluster, ClusterNetwork network, ClusterDisks disks, ClusterChanges changes, SteadyLoad load) {
+record ClusterStrikes(
+        Rig rig,
+        ClusterProcesses cluster,
+        ClusterNetwork network,
+        ClusterDisks disks,
+        ClusterChanges changes,
+        SteadyLoad load) {
     /** Longer than the lease, and than the silence that ends a link. */
     private static final int FOLLOWER_MILLIS = 3_500;
     /** More than a broker has prepared for its log. */
@@ -40,7 +47,8 @@ record ClusterStrikes(Rig rig, ClusterProcesses cluster, ClusterNetwork network,
         long begunNanos = System.nanoTime();
         end(fault.harm, victims);
         cluster.awaitLeader();
-        if (fault.victims == Victims.ALL) rig.say("    served %,d ms after the start", (System.nanoTime() - begunNanos) / 1_000_000);
+        if (fault.victims == Victims.ALL)
+            rig.say("    served %,d ms after the start", (System.nanoTime() - begunNanos) / 1_000_000);
     }
 
     /** Strikes followers and then the leader, so that no majority is left, and has the followers come back first. */
@@ -60,7 +68,10 @@ record ClusterStrikes(Rig rig, ClusterProcesses cluster, ClusterNetwork network,
     }
 
     private Harm any(List<ClusterFault> faults, Victims of) {
-        List<Harm> harms = faults.stream().filter(fault -> fault.victims == of && !fault.harm.isGentle()).map(fault -> fault.harm).toList();
+        List<Harm> harms = faults.stream()
+                .filter(fault -> fault.victims == of && !fault.harm.isGentle())
+                .map(fault -> fault.harm)
+                .toList();
         return harms.isEmpty() ? Harm.KILL : harms.get(rig.random.nextInt(harms.size()));
     }
 
@@ -89,7 +100,9 @@ record ClusterStrikes(Rig rig, ClusterProcesses cluster, ClusterNetwork network,
     }
 
     private void cut(Harm harm, int victim) throws InterruptedException {
-        for (int other = harm == Harm.CUT ? ClusterNetwork.CLIENTS : 0; other < cluster.nodes().size(); other++) {
+        for (int other = harm == Harm.CUT ? ClusterNetwork.CLIENTS : 0;
+                other < cluster.nodes().size();
+                other++) {
             if (other == victim) continue;
             if (harm != Harm.DEAF) network.drop(victim, other);
             if (harm != Harm.MUTE) network.drop(other, victim);

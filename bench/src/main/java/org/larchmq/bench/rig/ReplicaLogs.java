@@ -1,13 +1,14 @@
 package org.larchmq.bench.rig;
 
-import java.util.Arrays;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.stream.Stream;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * Compares the logs of replicas entry by entry, as docs/formats/store.md describes them. Bytes between and after entries do not
  * count, since a file that is used again has old ones there; nor do segments that one replica has deleted already.
@@ -44,7 +45,8 @@ final class ReplicaLogs {
         for (int at = SEGMENT_HEADER_BYTES; at < last; ) {
             if (!isSame(one, other, at, at + ENTRY_HEADER_BYTES)) return at;
             int bytes = (fields.getInt(at + SIZE) + 7) & -8;
-            if (bytes < ENTRY_HEADER_BYTES || one[at + TYPE] != FILLER && !isSame(one, other, at, at + bytes)) return at;
+            if (bytes < ENTRY_HEADER_BYTES || one[at + TYPE] != FILLER && !isSame(one, other, at, at + bytes))
+                return at;
             at += bytes;
         }
         return -1;
@@ -56,7 +58,9 @@ final class ReplicaLogs {
 
     static List<Path> segments(Path data) throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("commitlog"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList();
         }
     }
 

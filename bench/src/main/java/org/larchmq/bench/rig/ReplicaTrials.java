@@ -1,18 +1,19 @@
 package org.larchmq.bench.rig;
 
-import java.util.ArrayList;
+import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.io.IOException;
-import jakarta.jms.JMSException;
-import java.util.List;
 import java.nio.file.NoSuchFileException;
-import org.larchmq.bench.rig.ClusterProcesses.Node;
-import java.util.Optional;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.larchmq.bench.rig.ClusterProcesses.Node;
+
 /**
  * What is tried on the files of one replica while the cluster serves: damage, catching up, and backups.
  *
@@ -39,7 +40,10 @@ record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, 
         };
         if (victim == cluster.awaitLeader()) changes.whileHandingOver(trial);
         else trial.run();
-        long reports = victim.process.output().stream().skip(linesBefore).filter(line -> line.matches(".*(is damaged|lost a part).*")).count();
+        long reports = victim.process.output().stream()
+                .skip(linesBefore)
+                .filter(line -> line.matches(".*(is damaged|lost a part).*"))
+                .count();
         rig.say("    the logs are the same again; %d reports of damage", reports);
     }
 
@@ -55,7 +59,10 @@ record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, 
             long at = rig.random.nextLong(used);
             ByteBuffer value = ByteBuffer.allocate(1);
             channel.read(value, at);
-            channel.write(value.put(0, (byte) (value.get(0) ^ 1 << rig.random.nextInt(8))).clear(), at);
+            channel.write(
+                    value.put(0, (byte) (value.get(0) ^ 1 << rig.random.nextInt(8)))
+                            .clear(),
+                    at);
             return Optional.of(file.getFileName().toString().replaceFirst("^0+(?=\\d)", "") + "@" + at);
         } catch (NoSuchFileException deletedMeanwhile) {
             return Optional.empty();
@@ -63,7 +70,10 @@ record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, 
     }
 
     private Path anyOther(Path data) throws IOException {
-        List<Path> files = new ArrayList<>(Stream.of("cluster/quorum", "commitlog/flushed", "commitlog/closed", "format", "id").map(data::resolve).toList());
+        List<Path> files =
+                new ArrayList<>(Stream.of("cluster/quorum", "commitlog/flushed", "commitlog/closed", "format", "id")
+                        .map(data::resolve)
+                        .toList());
         for (String directory : List.of("catalog", "queues")) {
             try (Stream<Path> listed = Files.list(data.resolve(directory))) {
                 listed.filter(Files::isRegularFile).sorted().forEach(files::add);
@@ -94,16 +104,19 @@ record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, 
     void backUp() throws InterruptedException, JMSException {
         kept.send(KEPT_PER_TRIAL);
         Path backup = rig.work.resolve("backup");
-        Shell.Result made = rig.larchmq("cluster", "backup", "--data", changes.follower().spec.data().toString(), backup.toString());
+        Shell.Result made = rig.larchmq(
+                "cluster", "backup", "--data", changes.follower().spec.data().toString(), backup.toString());
         if (!made.isOk()) throw new RigException("the backup fails: " + made.output());
         BrokerProcess.Spec usual = rig.broker(backup);
         int freePort = rig.port + 3 * cluster.nodes().size();
-        var spec = new BrokerProcess.Spec(usual.home(), backup, freePort, usual.log(), usual.environment(), usual.options());
+        var spec = new BrokerProcess.Spec(
+                usual.home(), backup, freePort, usual.log(), usual.environment(), usual.options());
         BrokerProcess restored = rig.startBroker(spec);
         String wrong = kept.drain(spec.url());
         restored.stop(Rig.STOP_LIMIT);
         if (!wrong.isEmpty()) throw new RigException("in the backup, " + wrong);
-        if (restored.output().stream().anyMatch(line -> line.contains("ERROR"))) throw new RigException("the restored broker complains:\n" + restored.lastLines(15));
+        if (restored.output().stream().anyMatch(line -> line.contains("ERROR")))
+            throw new RigException("the restored broker complains:\n" + restored.lastLines(15));
         Rig.deleteTree(backup);
     }
 }

@@ -12,7 +12,7 @@ import org.larchmq.bench.support.Jndi;
 
 /** Numbered messages that wait in a queue while something happens to the brokers: none may be lost. */
 final class RestingQueue {
-    
+
     private static final int RECEIVE_MILLIS = 15_000, SURPLUS_MILLIS = 500;
 
     private final String jndiFactory;
@@ -54,9 +54,7 @@ final class RestingQueue {
             }
         }
         int lost = sent - came.cardinality();
-        return lost + twice == 0
-                ? ""
-                : lost + " of " + sent + " resting messages are lost, " + twice + " came twice";
+        return lost + twice == 0 ? "" : lost + " of " + sent + " resting messages are lost, " + twice + " came twice";
     }
 
     int sent() {

@@ -119,8 +119,10 @@ public final class Journal {
     }
 
     private ProtocolException tooNew(EntryKind kind) {
-        return new ProtocolException(ErrorCode.LIMIT_REACHED, "the request needs feature level " + kind.featureLevel()
-                + ", and the cluster has " + featureLevel + "; upgrade all brokers, then run 'larchmq cluster upgrade'");
+        return new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "the request needs feature level " + kind.featureLevel() + ", and the cluster has " + featureLevel
+                        + "; upgrade all brokers, then run 'larchmq cluster upgrade'");
     }
 
     /** Ends the request that asked for it, and nothing else. */

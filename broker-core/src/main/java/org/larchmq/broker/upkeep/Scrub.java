@@ -1,6 +1,5 @@
 package org.larchmq.broker.upkeep;
 
-import org.larchmq.store.log.LogScrub;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,6 +8,7 @@ import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.RatePace;
 import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.LogScrub;
 import org.larchmq.store.log.VerifyReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,21 +1,22 @@
 package org.larchmq.cluster.group;
 
-import org.larchmq.cluster.link.Addresses;
-import java.util.Collection;
-import java.util.function.Consumer;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Executors;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.larchmq.cluster.link.MutualTls;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
+import org.larchmq.cluster.link.Addresses;
+import org.larchmq.cluster.link.MutualTls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
 public final class Group implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
@@ -40,14 +41,15 @@ public final class Group implements AutoCloseable {
     public Group(String clusterName, GroupSettings settings, String boundHost, String address, MutualTls tls) {
         this.clusterName = clusterName;
         this.address = address;
-        this.protocols = new Protocols(settings, boundHost, Addresses.parse(address).getHostString(), tls);
+        this.protocols =
+                new Protocols(settings, boundHost, Addresses.parse(address).getHostString(), tls);
     }
 
     /** Joins in the background, and tries until that works. @param suspected is told the address of each broker that leaves the view */
     public void start(Consumer<String> suspected) {
         sightings = new Sightings(gone -> {
- if (!thread.isShutdown()) suspected.accept(gone);
-});
+            if (!thread.isShutdown()) suspected.accept(gone);
+        });
         thread.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -75,8 +77,10 @@ public final class Group implements AutoCloseable {
             LOG.debug("JGroups has failed", e);
             if (hasComplained) return;
             hasComplained = true;
-            LOG.warn("JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
-                    + " cluster.groupPort and cluster.discovery", e.toString());
+            LOG.warn(
+                    "JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
+                            + " cluster.groupPort and cluster.discovery",
+                    e.toString());
         }
     }
 

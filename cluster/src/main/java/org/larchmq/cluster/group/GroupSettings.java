@@ -1,6 +1,7 @@
 package org.larchmq.cluster.group;
 
 import org.larchmq.tls.Password;
+
 /**
  * What JGroups is told.
  *
@@ -18,10 +19,12 @@ public record GroupSettings(int port, String discovery, String user, Password pa
             throw new IllegalArgumentException("cluster.groupPort must be from 0 to 65535, is " + port);
         }
         if (!discovery.matches("seeds|dns:\\S+|jdbc:.+")) {
-            throw new IllegalArgumentException("cluster.discovery must be seeds, dns:NAME or a JDBC URL; it is '" + discovery + "'");
+            throw new IllegalArgumentException(
+                    "cluster.discovery must be seeds, dns:NAME or a JDBC URL; it is '" + discovery + "'");
         }
         if (discovery.startsWith(DNS) && port == 0) {
-            throw new IllegalArgumentException("cluster.groupPort must be the same on all brokers that DNS names, and is 0");
+            throw new IllegalArgumentException(
+                    "cluster.groupPort must be the same on all brokers that DNS names, and is 0");
         }
     }
 

@@ -1,7 +1,7 @@
 package org.larchmq.cluster.group;
 
-import java.io.IOException;
 import java.io.DataInput;
+import java.io.IOException;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.MessageFactory;
@@ -9,6 +9,7 @@ import org.jgroups.ObjectMessage;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.TCP;
 import org.jgroups.util.SeqnoList;
+
 /** JGroups' TCP transport with bounded frames, and without class names or serialized objects from the network. */
 final class GuardedTransport extends TCP {
     private static final int LARGEST_FRAME_BYTES = 128 << 10;

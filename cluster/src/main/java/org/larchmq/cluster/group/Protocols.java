@@ -1,12 +1,11 @@
 package org.larchmq.cluster.group;
 
-import org.jgroups.conf.ClassConfigurator;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.List;
-import org.larchmq.cluster.link.MutualTls;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
+import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.JDBC_PING2;
 import org.jgroups.protocols.MERGE3;
@@ -18,6 +17,8 @@ import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.dns.DNS_PING;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
+import org.larchmq.cluster.link.MutualTls;
+
 /**
  * Builds the protocol stack. The transport reports closed connections itself, in place of FD_SOCK2, whose own port has no TLS.
  * Messages are few and small, so there is no fragmentation.
@@ -55,7 +56,8 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
     private Protocol discovery() throws IOException, SQLException {
         String how = settings.discovery();
         if (how.equals(GroupSettings.SEEDS)) return new Seeds();
-        if (how.startsWith(GroupSettings.DNS)) return new DNS_PING().setValue("dns_query", how.substring(GroupSettings.DNS.length()));
+        if (how.startsWith(GroupSettings.DNS))
+            return new DNS_PING().setValue("dns_query", how.substring(GroupSettings.DNS.length()));
         String user = settings.user().isEmpty() ? null : settings.user();
         String password = user == null ? null : settings.password().read();
         DriverManager.getConnection(how, user, password).close(); // JGroups would only log that this fails

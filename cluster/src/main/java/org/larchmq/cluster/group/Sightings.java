@@ -1,19 +1,20 @@
 package org.larchmq.cluster.group;
 
-import org.larchmq.cluster.link.Addresses;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.View;
+import org.larchmq.cluster.link.Addresses;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Knows which brokers are in the view. Each greets the others with the address of its links, host:port in ASCII; there is no
  * other payload. Safe from any thread.
@@ -48,9 +49,11 @@ final class Sightings implements Receiver {
 
     @Override
     public synchronized void receive(Message message) {
-        boolean isGreeting = message instanceof BytesMessage && message.getLength() > 0 && message.getLength() <= LONGEST_BYTES;
+        boolean isGreeting =
+                message instanceof BytesMessage && message.getLength() > 0 && message.getLength() <= LONGEST_BYTES;
         if (!isGreeting || !view.contains(message.getSrc()) || addresses.size() >= MOST_MEMBERS) return;
-        String address = new String(message.getArray(), message.getOffset(), message.getLength(), StandardCharsets.US_ASCII);
+        String address =
+                new String(message.getArray(), message.getOffset(), message.getLength(), StandardCharsets.US_ASCII);
         try {
             Addresses.parse(address);
             addresses.put(message.getSrc(), address);

@@ -1,11 +1,12 @@
 package org.larchmq.cluster.group;
 
 import java.io.IOException;
-import org.larchmq.cluster.link.MutualTls;
-import javax.net.ssl.SSLSocket;
 import java.net.ServerSocket;
 import java.net.Socket;
+import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
+import org.larchmq.cluster.link.MutualTls;
+
 /** Makes the two kinds of sockets that JGroups' TCP asks for, each connection with the certificate that is current then. */
 final class TlsSockets extends DefaultSocketFactory {
     private final MutualTls tls;

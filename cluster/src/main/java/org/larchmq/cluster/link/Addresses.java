@@ -13,7 +13,8 @@ public final class Addresses {
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[(.*)]$", "$1");
         String port = text.substring(colon + 1);
-        boolean isAddress = host.matches("[\\w.:%-]{1,255}") && port.matches("\\d{1,5}") && Integer.parseInt(port) <= LAST_PORT;
+        boolean isAddress =
+                host.matches("[\\w.:%-]{1,255}") && port.matches("\\d{1,5}") && Integer.parseInt(port) <= LAST_PORT;
         if (!isAddress || port.matches("0+")) {
             throw new IllegalArgumentException("must be HOST:PORT, such as 127.0.0.1:5682");
         }
@@ -31,7 +32,8 @@ public final class Addresses {
      * @throws IllegalArgumentException as {@link #parse} does
      */
     public static String withPort(String given, int usualPort) {
-        String address = given.matches("([^:]*|\\[.*]):[^:]*") ? given : text(given.replaceAll("^\\[(.*)]$", "$1"), usualPort);
+        String address =
+                given.matches("([^:]*|\\[.*]):[^:]*") ? given : text(given.replaceAll("^\\[(.*)]$", "$1"), usualPort);
         parse(address);
         return address;
     }

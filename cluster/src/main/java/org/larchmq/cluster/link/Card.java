@@ -35,7 +35,15 @@ public record Card(
     static Card decode(ByteReader in) {
         long clusterId = in.getLong();
         ReplicaId replica = new ReplicaId(in.getLong());
-        return new Card(clusterId, replica, text(in), address(in, true), address(in, false), address(in, false), new Release(text(in), in.getInt()), text(in));
+        return new Card(
+                clusterId,
+                replica,
+                text(in),
+                address(in, true),
+                address(in, false),
+                address(in, false),
+                new Release(text(in), in.getInt()),
+                text(in));
     }
 
     private static String address(ByteReader in, boolean isNeeded) {

@@ -1,16 +1,17 @@
 package org.larchmq.cluster.link;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.concurrent.Executor;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.NotSslRecordException;
-import java.security.cert.CertificateException;
+
 /** Puts TLS before the frames of a link, and explains handshakes that fail. */
 final class Encryption {
     /** The event that says that the other end began without TLS. */

@@ -1,18 +1,18 @@
 package org.larchmq.cluster.link;
 
-import io.netty.handler.timeout.IdleStateHandler;
-import java.util.concurrent.TimeUnit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
-import java.util.concurrent.Future;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -198,8 +198,10 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == Encryption.MISSING) {
-            refuse(new Refusal("the brokers of this cluster speak TLS only. " + Encryption.ON_ALL_OR_NONE
-                            + "; give a command --data, or --certificate, --key and --trust", false));
+            refuse(new Refusal(
+                    "the brokers of this cluster speak TLS only. " + Encryption.ON_ALL_OR_NONE
+                            + "; give a command --data, or --certificate, --key and --trust",
+                    false));
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) begin();
             else brokeOff(handshake.cause());
@@ -246,6 +248,8 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     String name() {
         return card != null
                 ? card.address()
-                : dialed != null ? dialed : String.valueOf(context.channel().remoteAddress()).replace("/", "");
+                : dialed != null
+                        ? dialed
+                        : String.valueOf(context.channel().remoteAddress()).replace("/", "");
     }
 }

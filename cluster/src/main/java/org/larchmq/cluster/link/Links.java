@@ -1,12 +1,5 @@
 package org.larchmq.cluster.link;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadPoolExecutor;
-import org.larchmq.tls.TlsException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -20,17 +13,24 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.Outbox;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +43,7 @@ public final class Links implements Outbox {
     private static final int MOST_LINKS = 64;
     private static final int CONNECT_MILLIS = 2_000;
     private static final long RELOAD_SECONDS = 10, COMPLAINT_NANOS = 10_000_000_000L;
-    
+
     private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
     private final EventLoop loop;
@@ -52,9 +52,16 @@ public final class Links implements Outbox {
     private final List<Link> links = new ArrayList<>(); // the newest last
     private final List<Link> unflushed = new ArrayList<>();
     private final Set<String> dialing = new HashSet<>();
-    private final ExecutorService resolver = Executors.newCachedThreadPool(new DefaultThreadFactory("larchmq-resolve", true));
-    private final ExecutorService handshakes = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(MOST_LINKS), new DefaultThreadFactory("larchmq-link-tls", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService resolver =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("larchmq-resolve", true));
+    private final ExecutorService handshakes = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new ArrayBlockingQueue<>(MOST_LINKS),
+            new DefaultThreadFactory("larchmq-link-tls", true),
+            new ThreadPoolExecutor.DiscardPolicy());
     private MutualTls tls; // null without TLS
     private long nextComplaintNanos = System.nanoTime();
     private Channel listener;
@@ -114,7 +121,9 @@ public final class Links implements Outbox {
     /** Takes connections from now on: this broker knows who it is. */
     public void accept() {
         listener.config().setAutoRead(true);
-        if (tls != null) loop.scheduleWithFixedDelay(() -> handshakes.execute(this::reload), RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
+        if (tls != null)
+            loop.scheduleWithFixedDelay(
+                    () -> handshakes.execute(this::reload), RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
     }
 
     private void reload() {
@@ -135,9 +144,7 @@ public final class Links implements Outbox {
             protected void initChannel(Channel channel) {
                 FrameCutter cutter = new FrameCutter();
                 if (tls != null) channel.pipeline().addLast(Encryption.handler(tls, dialed != null, handshakes));
-                channel.pipeline()
-                        .addLast(cutter)
-                        .addLast(new Link(Links.this, cutter, dialed));
+                channel.pipeline().addLast(cutter).addLast(new Link(Links.this, cutter, dialed));
             }
         };
     }

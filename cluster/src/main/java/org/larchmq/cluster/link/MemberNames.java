@@ -1,14 +1,15 @@
 package org.larchmq.cluster.link;
 
-import java.util.List;
-import java.util.Locale;
-import org.larchmq.tls.PeerCheck;
-import java.util.Set;
-import java.util.TreeSet;
-import java.security.cert.X509Certificate;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import org.larchmq.tls.PeerCheck;
+
 /**
  * Tells the certificates of brokers from those of clients, which the same authority may have signed.
  *

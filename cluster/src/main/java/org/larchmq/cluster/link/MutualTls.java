@@ -1,13 +1,14 @@
 package org.larchmq.cluster.link;
 
-import org.larchmq.tls.CurrentTls;
+import java.security.cert.CertificateException;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.TlsException;
 import org.larchmq.tls.TlsFiles;
-import java.security.cert.CertificateException;
-import javax.net.ssl.SSLParameters;
+
 /** TLS 1.3 between brokers: both ends show a certificate, which has to be trusted and that of a member. Safe from any thread. */
 public final class MutualTls {
     private final CurrentTls files;

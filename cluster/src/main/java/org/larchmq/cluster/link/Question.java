@@ -1,16 +1,16 @@
 package org.larchmq.cluster.link;
 
-import java.util.List;
-import javax.net.ssl.SSLSocket;
-import org.larchmq.tls.TlsFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.List;
+import javax.net.ssl.SSLSocket;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.tls.TlsFiles;
 
 /** Asks a broker something about its cluster, over the port that it has for other brokers. Blocks the caller for seconds at most. */
 public final class Question {
@@ -49,7 +49,8 @@ public final class Question {
     }
 
     private static Socket encrypted(Socket plain, InetSocketAddress to, TlsFiles files) throws IOException {
-        var sockets = new MutualTls(files, List.of(to.getHostString())).context().getSocketFactory();
+        var sockets =
+                new MutualTls(files, List.of(to.getHostString())).context().getSocketFactory();
         SSLSocket socket = (SSLSocket) sockets.createSocket(plain, to.getHostString(), to.getPort(), true);
         socket.setSSLParameters(MutualTls.parameters());
         return socket;
@@ -62,7 +63,8 @@ public final class Question {
             ByteReader body = new ByteReader(ByteBuffer.wrap(in.readNBytes(length)));
             FrameType type = FrameType.of(body.getByte());
             if (type == FrameType.ANSWER) return body.getString();
-            if (type == FrameType.REFUSED) throw new IOException(Refusal.decode(body).why());
+            if (type == FrameType.REFUSED)
+                throw new IOException(Refusal.decode(body).why());
         }
         throw new IOException("it does not answer");
     }

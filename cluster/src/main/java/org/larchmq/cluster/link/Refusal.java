@@ -2,6 +2,7 @@ package org.larchmq.cluster.link;
 
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+
 /**
  * Why a broker has no place in another one's cluster.
  *

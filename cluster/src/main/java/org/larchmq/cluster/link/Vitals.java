@@ -15,7 +15,11 @@ import org.larchmq.message.ByteWriter;
  */
 public record Vitals(long clockMillis, long freeBytes, long logEnd, boolean drained, int groupPort) {
     void encode(ByteWriter out) {
-        out.putLong(clockMillis).putLong(freeBytes).putLong(logEnd).putByte(drained ? 1 : 0).putShort(groupPort);
+        out.putLong(clockMillis)
+                .putLong(freeBytes)
+                .putLong(logEnd)
+                .putByte(drained ? 1 : 0)
+                .putShort(groupPort);
     }
 
     static Vitals decode(ByteReader in) {

@@ -1,7 +1,7 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.group.GroupSettings;
 import java.util.List;
+import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.link.Addresses;
 
 /**
@@ -17,7 +17,14 @@ import org.larchmq.cluster.link.Addresses;
  * @param group           how JGroups finds and watches the others
  */
 public record ClusterSettings(
-        String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas, Reach reach, GroupSettings group) {
+        String name,
+        boolean bootstrap,
+        List<String> seeds,
+        int port,
+        int replicas,
+        int keepForReplicas,
+        Reach reach,
+        GroupSettings group) {
     public static final int DEFAULT_REPLICAS = 3, DEFAULT_KEPT_SEGMENTS = 8;
     private static final int MOST_KEPT_SEGMENTS = 10_000, LONGEST_NAME = 100, LAST_PORT = 65_535;
 
@@ -53,7 +60,8 @@ public record ClusterSettings(
     }
 
     /** Makes the settings of a broker that is reached where it listens, and finds the others by seeds. */
-    public ClusterSettings(String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
+    public ClusterSettings(
+            String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
         this(name, bootstrap, seeds, port, replicas, keepForReplicas, Reach.DEFAULT, GroupSettings.DEFAULT);
     }
 }

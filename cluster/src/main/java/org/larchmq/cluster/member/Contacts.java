@@ -1,26 +1,27 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.group.Group;
-import org.larchmq.cluster.link.Addresses;
-import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.cluster.link.Card;
-import java.util.Collection;
-import java.util.function.Consumer;
-import java.util.HashMap;
 import java.io.IOException;
 import java.net.InetAddress;
-import org.larchmq.cluster.link.Links;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.cluster.group.Group;
+import org.larchmq.cluster.link.Addresses;
+import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.MutualTls;
 import org.larchmq.cluster.link.Release;
-import org.larchmq.cluster.quorum.ReplicaId;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.larchmq.tls.TlsException;
 import org.larchmq.cluster.link.Vitals;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.tls.TlsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Takes this broker's ports for other brokers, and keeps it connected to those that it knows of. On the shard's loop after {@link #listen}. */
 final class Contacts {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
@@ -45,12 +46,15 @@ final class Contacts {
      *
      * @throws CannotJoin when others could not reach this broker, or not safely
      */
-    Card listen(ReplicaId replica, int clientPort, int tlsPort, Release release) throws IOException, InterruptedException {
+    Card listen(ReplicaId replica, int clientPort, int tlsPort, Release release)
+            throws IOException, InterruptedException {
         MutualTls tls = mutualTls();
         String bound = settings.network().host();
         address = Addresses.withPort(advertised(), links.listen(bound, cluster.port(), tls));
         String host = hostOf(address);
-        String forClients = cluster.reach().advertiseToClients().isEmpty() ? host : cluster.reach().advertiseToClients();
+        String forClients = cluster.reach().advertiseToClients().isEmpty()
+                ? host
+                : cluster.reach().advertiseToClients();
         String plain = Addresses.withPort(forClients, clientPort);
         String encrypted = "";
         if (tls != null) {
@@ -60,7 +64,8 @@ final class Contacts {
             checkNamed(tls, hostOf(encrypted));
         }
         group = new Group(cluster.name(), cluster.group(), bound, address, tls);
-        return new Card(0, replica, cluster.name(), address, plain, encrypted, release, Joining.shared(cluster, settings));
+        return new Card(
+                0, replica, cluster.name(), address, plain, encrypted, release, Joining.shared(cluster, settings));
     }
 
     private String advertised() throws IOException {
@@ -74,22 +79,25 @@ final class Contacts {
     private MutualTls mutualTls() throws TlsException {
         if (!settings.tls().isOn()) {
             if (!settings.authenticator().letsAnyoneIn()) {
-                LOG.warn("Clients need a login, but every program that reaches cluster.port can read all messages and give"
-                        + " cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
+                LOG.warn(
+                        "Clients need a login, but every program that reaches cluster.port can read all messages and give"
+                                + " cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
             }
             return null;
         }
         if (settings.tls().files().trust() == null) {
-            throw new CannotJoin("the brokers of a cluster check each other's certificates, and tls.trust is not set. Remedy:"
-                    + " set it to the file of the certificate that signs them");
+            throw new CannotJoin(
+                    "the brokers of a cluster check each other's certificates, and tls.trust is not set. Remedy:"
+                            + " set it to the file of the certificate that signs them");
         }
         return new MutualTls(settings.tls().files(), cluster.reach().members());
     }
 
     private static void checkNamed(MutualTls tls, String host) {
         if (tls.isFor(host)) return;
-        throw new CannotJoin("others are told to reach this broker at " + host + ", and tls.certificate is not valid for that"
-                + " name. Remedy: set cluster.advertise to one of its names, or use another certificate");
+        throw new CannotJoin(
+                "others are told to reach this broker at " + host + ", and tls.certificate is not valid for that"
+                        + " name. Remedy: set cluster.advertise to one of its names, or use another certificate");
     }
 
     private static String hostOf(String address) {
@@ -116,7 +124,8 @@ final class Contacts {
         Map<String, String> channels = new HashMap<>();
         for (Card card : links.cards()) {
             Vitals vitals = health.of(card.replica());
-            if (vitals != null && vitals.groupPort() != 0) channels.put(card.address(), Addresses.text(hostOf(card.address()), vitals.groupPort()));
+            if (vitals != null && vitals.groupPort() != 0)
+                channels.put(card.address(), Addresses.text(hostOf(card.address()), vitals.groupPort()));
         }
         group.expect(channels.values());
         channels.keySet().removeAll(inView);
@@ -126,8 +135,11 @@ final class Contacts {
 
     private void sayIfUnreachable(String broker, String channel) {
         if (looksOutOfView.merge(broker, 1, Integer::sum) != LATE_LOOKS || groupPort() == 0) return;
-        LOG.warn("The broker at {} is connected, but JGroups does not reach it at {}; the cluster works without that. Remedy: open"
-                + " cluster.groupPort between the brokers, and give all the same cluster.discovery", broker, channel);
+        LOG.warn(
+                "The broker at {} is connected, but JGroups does not reach it at {}; the cluster works without that. Remedy: open"
+                        + " cluster.groupPort between the brokers, and give all the same cluster.discovery",
+                broker,
+                channel);
     }
 
     /** Leaves the group. Any thread. */

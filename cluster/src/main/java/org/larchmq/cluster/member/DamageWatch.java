@@ -1,9 +1,10 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.broker.upkeep.FollowerStore;
-import org.larchmq.store.log.LogScrub;
-import org.larchmq.broker.upkeep.Scrub;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.upkeep.FollowerStore;
+import org.larchmq.broker.upkeep.Scrub;
+import org.larchmq.store.log.LogScrub;
+
 /**
  * Finds damage in the log of one life, and has it mended while other replicas still have those entries. The store is read when it
  * was opened, and the committed log again and again after that. On the shard's loop.
@@ -36,12 +37,15 @@ final class DamageWatch {
     }
 
     private void inBackground(Runnable pass) {
-        Thread thread = new Thread(() -> {
-            long begunNanos = life.now();
-            pass.run();
-            long restMillis = Math.max(LEAST_REST_MILLIS, REST_PER_WORK * ((life.now() - begunNanos) / 1_000_000));
-            if (!scrub.isStopped()) loop.executeLater(this::again, restMillis);
-        }, "larchmq-scrub");
+        Thread thread = new Thread(
+                () -> {
+                    long begunNanos = life.now();
+                    pass.run();
+                    long restMillis =
+                            Math.max(LEAST_REST_MILLIS, REST_PER_WORK * ((life.now() - begunNanos) / 1_000_000));
+                    if (!scrub.isStopped()) loop.executeLater(this::again, restMillis);
+                },
+                "larchmq-scrub");
         thread.setDaemon(true);
         thread.setPriority(Thread.MIN_PRIORITY);
         thread.start();

@@ -1,18 +1,14 @@
 package org.larchmq.cluster.member;
 
-import java.util.stream.Collectors;
-import java.nio.file.Files;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.larchmq.tls.Password;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.larchmq.tls.TlsFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.upkeep.FollowerStore;
@@ -28,6 +24,10 @@ import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
+import org.larchmq.tls.Password;
+import org.larchmq.tls.TlsFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The data directory of a member: opens its store, and makes it that of a member once. On the thread for files. */
 public final class Directory {
@@ -77,7 +77,9 @@ public final class Directory {
     public static TlsFiles tlsOf(Path dataDirectory) throws IOException {
         Path left = dataDirectory.resolve(TLS);
         if (!Files.exists(left)) return null;
-        Path[] files = Files.readAllLines(left).stream().map(line -> line.isEmpty() ? null : Path.of(line)).toArray(Path[]::new);
+        Path[] files = Files.readAllLines(left).stream()
+                .map(line -> line.isEmpty() ? null : Path.of(line))
+                .toArray(Path[]::new);
         if (files.length < 4) return null;
         Password password = files[2] == null ? Password.NONE : Password.inFile(files[2]);
         return new TlsFiles(files[0], files[1], password, files[3], Password.NONE);
@@ -103,7 +105,8 @@ public final class Directory {
         place.disk().createDirectories(MEMBERSHIP);
         try (DiskFile file = place.disk().open(path, true)) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            if (bytes.length > 0) file.write(ByteBuffer.wrap(bytes), 0); // in place: a full disk must not prevent a start
+            if (bytes.length > 0)
+                file.write(ByteBuffer.wrap(bytes), 0); // in place: a full disk must not prevent a start
             file.truncate(bytes.length);
             file.force(true);
         }

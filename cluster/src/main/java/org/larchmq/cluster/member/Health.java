@@ -1,8 +1,8 @@
 package org.larchmq.cluster.member;
 
-import java.util.function.IntSupplier;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.ReplicaId;

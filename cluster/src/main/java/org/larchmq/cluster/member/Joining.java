@@ -1,13 +1,13 @@
 package org.larchmq.cluster.member;
 
 import java.io.IOException;
-import org.larchmq.cluster.link.Question;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.store.io.Randomness;
 import org.slf4j.Logger;
@@ -84,7 +84,9 @@ final class Joining {
                 "No broker of cluster '{}' answers at {}: this one waits for it, and joins then. If it never comes, check"
                         + " --seed, and whether the first broker was started with --bootstrap",
                 cluster.name(),
-                cluster.seeds().isEmpty() ? "the addresses from cluster.discovery" : String.join(", ", cluster.seeds()));
+                cluster.seeds().isEmpty()
+                        ? "the addresses from cluster.discovery"
+                        : String.join(", ", cluster.seeds()));
     }
 
     /**

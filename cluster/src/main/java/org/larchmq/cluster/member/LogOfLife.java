@@ -1,7 +1,5 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.store.io.StoreError;
-import org.larchmq.store.io.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +15,8 @@ import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 import org.larchmq.cluster.quorum.core.Quorum;
 import org.larchmq.message.ByteReader;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.link.Release;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.larchmq.cluster.link.Exchange;
 import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Refusal;
+import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -157,7 +157,7 @@ public final class Member implements Exchange, Life.Listener {
             store.close();
             return;
         }
-        
+
         Quorum earlier = life == null ? null : life.quorum();
         LogOfLife log = new LogOfLife(store, roster, this::now, cluster.keepForReplicas(), links::flush);
         life = new Life(place, settings, front, this, log, opened -> quorum(earlier, opened));
@@ -199,7 +199,8 @@ public final class Member implements Exchange, Life.Listener {
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
         voting.grow(life);
-        if (isUnwilling || life.damage().hasFailedRead()) voting.successor(life, health, true).ifPresent(this::handOver);
+        if (isUnwilling || life.damage().hasFailedRead())
+            voting.successor(life, health, true).ifPresent(this::handOver);
     }
 
     private void sayHowItIs() {
@@ -269,10 +270,8 @@ public final class Member implements Exchange, Life.Listener {
     public void met(Card other) {
         sayHowItIs();
         if (membership == null) return; // it joins when the clocks are known to agree
-        if (roster.address(other.replica()).isEmpty()) {
-            LOG.info("Connected to the broker at {}", other.address());
-            reports.differences(self, other);
-        }
+        if (roster.address(other.replica()).isEmpty()) LOG.info("Connected to the broker at {}", other.address());
+        reports.differences(self, other);
         roster.met(other);
         if (life != null) front(standing());
     }

@@ -121,7 +121,10 @@ final class Operator {
         Replicas replicas = view.life().replicas();
         if (replicas.isChanging()) return Reply.again("the change is not on a majority of disks yet");
         List<Card> brokers = view.standing().members();
-        int level = brokers.stream().mapToInt(card -> card.release().featureLevel()).max().orElseThrow();
+        int level = brokers.stream()
+                .mapToInt(card -> card.release().featureLevel())
+                .max()
+                .orElseThrow();
         if (level <= replicas.featureLevel()) return Reply.done("the feature level is " + level);
         for (ReplicaId voter : view.life().quorum().voters().ids()) {
             if (brokers.stream().anyMatch(card -> card.replica().equals(voter))) continue;
@@ -130,8 +133,9 @@ final class Operator {
         }
         for (Card card : brokers) {
             if (card.release().featureLevel() == level) continue;
-            return Reply.refused("the broker at " + card.address() + " has version " + card.release().version()
-                    + ", which cannot read feature level " + level + ". Remedy: restart it with the new version");
+            return Reply.refused("the broker at " + card.address() + " has version "
+                    + card.release().version() + ", which cannot read feature level " + level
+                    + ". Remedy: restart it with the new version");
         }
         replicas.raiseFeatureLevel(level);
         return Reply.again("the change is not on a majority of disks yet");

@@ -1,7 +1,8 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.link.Addresses;
 import java.util.List;
+import org.larchmq.cluster.link.Addresses;
+
 /**
  * The names by which brokers know each other.
  *

@@ -68,6 +68,7 @@ final class Replicas {
     /** Passes on a hint that the broker at an address is gone. It never shortens a promise. */
     void suspect(String address) {
         ReplicaId leader = life.leader();
-        if (leader != null && address(leader).equals(address)) life.step(() -> life.quorum().suspect(leader, life.now()));
+        if (leader != null && address(leader).equals(address))
+            life.step(() -> life.quorum().suspect(leader, life.now()));
     }
 }

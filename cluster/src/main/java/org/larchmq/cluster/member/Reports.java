@@ -18,6 +18,7 @@ final class Reports {
     private static final int LATE_LOOKS = 20, AGAIN_LOOKS = 300;
 
     private final Map<String, String> refusals = new HashMap<>();
+    private List<String> saidDifferences = List.of();
     private int looks;
 
     /** Looks whether somebody leads, some times a second, and says when nobody does for long. */
@@ -34,7 +35,8 @@ final class Reports {
     /** Says what two brokers of a cluster have set otherwise. */
     void differences(Card self, Card other) {
         List<String> differences = Joining.differences(other, self);
-        if (differences.isEmpty()) return;
+        if (differences.isEmpty() || differences.equals(saidDifferences)) return;
+        saidDifferences = differences;
         LOG.warn(
                 "The broker at {} has {}, and this one {}. Remedy: give all brokers of the cluster the same settings, and"
                         + " restart them one after the other",
@@ -64,7 +66,11 @@ final class Reports {
     }
 
     static void joined(Card self) {
-        LOG.info("This broker is replica {} of cluster '{}' ({}). Other brokers join with --seed {}",
-                self.replica(), self.clusterName(), "%016x".formatted(self.clusterId()), self.address());
+        LOG.info(
+                "This broker is replica {} of cluster '{}' ({}). Other brokers join with --seed {}",
+                self.replica(),
+                self.clusterName(),
+                "%016x".formatted(self.clusterId()),
+                self.address());
     }
 }

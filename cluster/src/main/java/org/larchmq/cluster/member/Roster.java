@@ -14,7 +14,6 @@ import org.larchmq.cluster.quorum.VoterSet;
  * where it is now. On the shard's loop.
  */
 final class Roster {
-    
 
     private final long clusterId;
     private final int knownLevel;

@@ -58,7 +58,8 @@ final class StatusText {
         text.append("broker=").append(card.address());
         text.append("\trole=").append(leads ? "leader" : voters.contains(id) ? "replica" : "learner");
         text.append("\tstate=").append(state(id));
-        text.append("\tclients=").append(card.tlsAddress().isEmpty() ? card.clientAddress() : "tls://" + card.tlsAddress());
+        text.append("\tclients=")
+                .append(card.tlsAddress().isEmpty() ? card.clientAddress() : "tls://" + card.tlsAddress());
         text.append("\tversion=").append(card.release().version());
         text.append("\tfeatureLevel=").append(card.release().featureLevel());
         text.append("\tid=").append(id);

@@ -1,10 +1,10 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.broker.journal.EntryKinds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;

@@ -1,15 +1,17 @@
 package org.larchmq.cluster.disk;
 
-import java.util.Arrays;
-import org.larchmq.cluster.quorum.Ballot;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.larchmq.cluster.quorum.Ballot;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
-import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.larchmq.store.io.MemoryDisk;
 import org.larchmq.store.io.StoreException;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.zip.CRC32C;
+
 class QuorumFileFuzzTest {
     private static final int BYTES = 56;
 

@@ -1,11 +1,12 @@
 package org.larchmq.cluster.group;
 
-import org.larchmq.cluster.link.Addresses;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.View;
 import org.jgroups.util.UUID;
+import org.larchmq.cluster.link.Addresses;
+
 class GreetingFuzzTest {
     @FuzzTest(maxDuration = "60s")
     void anyPayloadIsAnAddressOrIgnored(byte[] payload) {

@@ -1,25 +1,27 @@
 package org.larchmq.cluster.group;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
-import org.larchmq.cluster.link.MutualTls;
-import java.nio.file.Path;
-import org.larchmq.tls.SelfSigned;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.larchmq.tls.TlsFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.cluster.link.MutualTls;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
+
 class GroupTest {
     private final List<Group> groups = new ArrayList<>();
     private final List<String> suspected = new CopyOnWriteArrayList<>();
@@ -49,7 +51,11 @@ class GroupTest {
         Group first = start(GroupSettings.DEFAULT, "127.0.0.1:1", tls);
         String channel = "127.0.0.1:" + first.port();
         start(GroupSettings.DEFAULT, "127.0.0.1:8", null, channel);
-        start(GroupSettings.DEFAULT, "127.0.0.1:9", new MutualTls(TlsFiles.of(null, null, files.trust()), List.of("127.0.0.1")), channel);
+        start(
+                GroupSettings.DEFAULT,
+                "127.0.0.1:9",
+                new MutualTls(TlsFiles.of(null, null, files.trust()), List.of("127.0.0.1")),
+                channel);
         Group second = start(GroupSettings.DEFAULT, "127.0.0.1:2", tls, channel);
         until(() -> first.members().contains("127.0.0.1:2") && second.members().contains("127.0.0.1:1"));
         assertThat(first.members()).doesNotContain("127.0.0.1:8", "127.0.0.1:9");
@@ -72,6 +78,7 @@ class GroupTest {
 
     @Test
     void aLongFrameIsRefusedUnread() {
-        assertThatThrownBy(() -> new GuardedTransport().receive(null, null, 1 << 30)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> new GuardedTransport().receive(null, null, 1 << 30))
+                .isInstanceOf(IOException.class);
     }
 }

@@ -1,15 +1,17 @@
 package org.larchmq.cluster.link;
 
-import java.util.ArrayList;
-import org.larchmq.message.ByteWriter;
-import org.larchmq.cluster.quorum.Envelope;
-import com.code_intelligence.jazzer.junit.FuzzTest;
-import java.util.List;
-import org.larchmq.cluster.quorum.ReplicaId;
-import org.junit.jupiter.api.Test;
-import io.netty.buffer.Unpooled;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.quorum.Envelope;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.message.ByteWriter;
+
 /** Whatever comes over a link ends that link at worst, never the broker. */
 class LinkFuzzTest {
     private static final Card CARD = card("127.0.0.1:1");
@@ -57,15 +59,46 @@ class LinkFuzzTest {
 
     /** Lets everybody in, and uses addresses as a member does. */
     private static final class Welcoming implements Exchange {
-        @Override public Card card() { return CARD; }
-        @Override public News news() { return new News(1, null, List.of(CARD)); }
-        @Override public Refusal refusal(Card other) { return null; }
-        @Override public void met(Card other) { Addresses.parse(other.address()); }
-        @Override public void lost(Card other) {}
-        @Override public void told(News news) { news.members().forEach(this::met); }
-        @Override public void told(Card other, Vitals vitals) {}
-        @Override public void received(Envelope envelope) {}
-        @Override public void refused(String address, Refusal refusal) {}
-        @Override public String answer(String question) { return question; }
+        @Override
+        public Card card() {
+            return CARD;
+        }
+
+        @Override
+        public News news() {
+            return new News(1, null, List.of(CARD));
+        }
+
+        @Override
+        public Refusal refusal(Card other) {
+            return null;
+        }
+
+        @Override
+        public void met(Card other) {
+            Addresses.parse(other.address());
+        }
+
+        @Override
+        public void lost(Card other) {}
+
+        @Override
+        public void told(News news) {
+            news.members().forEach(this::met);
+        }
+
+        @Override
+        public void told(Card other, Vitals vitals) {}
+
+        @Override
+        public void received(Envelope envelope) {}
+
+        @Override
+        public void refused(String address, Refusal refusal) {}
+
+        @Override
+        public String answer(String question) {
+            return question;
+        }
     }
 }

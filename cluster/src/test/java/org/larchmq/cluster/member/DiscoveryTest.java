@@ -1,12 +1,12 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.group.GroupSettings;
-import org.larchmq.cluster.member.TestMember.Options;
-import org.larchmq.tls.Password;
-import org.junit.jupiter.api.Test;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.TestMember.Extras;
+import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.tls.Password;
 
 class DiscoveryTest {
     @AutoClose
@@ -18,7 +18,11 @@ class DiscoveryTest {
 
     @Test
     void aBrokerWithoutSeedsFindsItsClusterInADatabase() {
-        var database = new GroupSettings(0, "jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1", "larchmq", Password.of(UUID.randomUUID().toString()));
+        var database = new GroupSettings(
+                0,
+                "jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1",
+                "larchmq",
+                Password.of(UUID.randomUUID().toString()));
         TestMember first = members.start(Options.first(), with(database, true));
         members.start(Options.first(), with(database, false));
         first.awaitStatus("replicas=2");

@@ -1,11 +1,12 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.member.TestMember.Options;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
+import org.larchmq.cluster.member.TestMember.Options;
 
 class FeatureLevelTest {
     @AutoClose
@@ -18,7 +19,10 @@ class FeatureLevelTest {
 
     /** Asks until the one that leads says something. */
     private static void awaitUpgrade(String answer, TestMember... brokers) {
-        TestMember.await(answer, () -> Stream.of(brokers).anyMatch(broker -> broker.answer("upgrade").contains(answer)));
+        TestMember.await(
+                answer,
+                () -> Stream.of(brokers)
+                        .anyMatch(broker -> broker.answer("upgrade").contains(answer)));
     }
 
     @Test
@@ -36,7 +40,8 @@ class FeatureLevelTest {
 
         c.awaitStatus("featureLevel=2\tproblem");
         String refusal = "has feature level 2, and";
-        assertThat(members.begin(Options.joining(c), Extras.ofLevel(1)).refusal()).contains(refusal);
+        assertThat(members.begin(Options.joining(c), Extras.ofLevel(1)).refusal())
+                .contains(refusal);
         c.stop();
         assertThat(members.begin(c.options, Extras.ofLevel(1)).refusal()).contains(refusal, "Remedy: install");
     }

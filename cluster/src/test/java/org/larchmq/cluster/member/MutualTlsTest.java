@@ -1,26 +1,28 @@
 package org.larchmq.cluster.member;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.larchmq.cluster.member.TestMember.Options;
-import java.nio.file.Path;
-import org.larchmq.cluster.link.Question;
-import org.larchmq.tls.SelfSigned;
-import java.net.Socket;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.larchmq.tls.TlsFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.member.TestMember.Extras;
+import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
 
 /** Who gets in when the brokers have certificates. Brokers and the client are trusted, the stranger is not. */
 class MutualTlsTest {
     private static TlsFiles one, two, client, stranger;
+
     @AutoClose
     private final TestMembers members = new TestMembers();
 
@@ -69,7 +71,8 @@ class MutualTlsTest {
     void aCommandNeedsATrustedCertificate() {
         TestMember first = members.start(Options.first(), with(one));
         for (TlsFiles files : List.of(stranger, TlsFiles.of(null, null, one.trust()))) {
-            assertThatThrownBy(() -> Question.ask(first.address(), "drain", files)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> Question.ask(first.address(), "drain", files))
+                    .isInstanceOf(IOException.class);
         }
         assertThatThrownBy(() -> Question.ask(first.address(), "drain", null)).hasMessageContaining("speak TLS only");
         assertThat(first.answer("status")).contains("drained=false");
@@ -79,13 +82,15 @@ class MutualTlsTest {
     void withoutAListOnlyTheSameNamesAreMembers() throws Exception {
         TestMember first = members.start(Options.first(), Extras.of(one));
         members.start(Options.joining(first), Extras.of(one));
-        assertThat(members.begin(Options.joining(first), Extras.of(two)).refusal()).contains("is not accepted as a member", "one.brokers.test");
+        assertThat(members.begin(Options.joining(first), Extras.of(two)).refusal())
+                .contains("is not accepted as a member", "one.brokers.test");
     }
 
     @Test
     void brokersWithAndWithoutTlsAreToldSo() throws Exception {
         TestMember encrypted = members.start(Options.first(), with(one));
-        assertThat(members.begin(Options.joining(encrypted), Extras.NONE).refusal()).contains("speak TLS only");
+        assertThat(members.begin(Options.joining(encrypted), Extras.NONE).refusal())
+                .contains("speak TLS only");
         TestMember plain = members.start(Options.first(), Extras.NONE);
         assertThat(members.begin(Options.joining(plain), with(one)).refusal()).contains("speaks no TLS");
     }

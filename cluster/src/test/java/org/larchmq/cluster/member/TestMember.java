@@ -1,9 +1,5 @@
 package org.larchmq.cluster.member;
 
-import org.larchmq.cluster.group.GroupSettings;
-import org.larchmq.cluster.link.Release;
-import org.larchmq.tls.TlsFiles;
-import org.larchmq.broker.settings.TlsSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
@@ -21,11 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.link.Release;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.MemoryDisk;
 import org.larchmq.store.io.Randomness;
+import org.larchmq.tls.TlsFiles;
 
 /** A member of a cluster with a thread and sockets of its own, a disk in memory, and nobody to serve. */
 final class TestMember implements Front, AutoCloseable {
@@ -103,10 +103,21 @@ final class TestMember implements Front, AutoCloseable {
         this.options = options;
         BrokerSettings.Store store = new BrokerSettings.Store(
                 BrokerSettings.Flush.SYNC, 20, options.segmentBytes(), 1 << 20, 1 << 20, 50, 1 << 20, 0);
-        BrokerSettings settings = BrokerSettings.defaults(Path.of("in-memory")).with(store).with(new TlsSettings(0, extras.tls(), TlsSettings.ClientCertificates.NO, false));
-        boolean isFirst = extras.bootstrap() != null ? extras.bootstrap() : options.seeds().isEmpty();
-        ClusterSettings cluster =
-                new ClusterSettings(options.cluster(), isFirst, options.seeds(), options.port(), options.replicas(), 4, extras.reach(), extras.group());
+        BrokerSettings settings = BrokerSettings.defaults(Path.of("in-memory"))
+                .with(store)
+                .with(new TlsSettings(0, extras.tls(), TlsSettings.ClientCertificates.NO, false));
+        boolean isFirst = extras.bootstrap() != null
+                ? extras.bootstrap()
+                : options.seeds().isEmpty();
+        ClusterSettings cluster = new ClusterSettings(
+                options.cluster(),
+                isFirst,
+                options.seeds(),
+                options.port(),
+                options.replicas(),
+                4,
+                extras.reach(),
+                extras.group());
         Workplace place = new Workplace(
                 options.disk(),
                 ahead(options.aheadMillis()),

@@ -2,8 +2,9 @@ package org.larchmq.cluster.member;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.larchmq.cluster.member.TestMember.Options;
 import org.larchmq.cluster.member.TestMember.Extras;
+import org.larchmq.cluster.member.TestMember.Options;
+
 /** The members of one test; closing ends them. */
 final class TestMembers implements AutoCloseable {
     private final List<TestMember> members = new ArrayList<>();

@@ -80,14 +80,19 @@ final class ClusterCommands {
         }
     }
 
-    @Command(name = "upgrade", description = {
+    @Command(
+            name = "upgrade",
+            description = {
                 "Raise the feature level after all brokers were restarted with a new version, so that its new features can be used.",
-                "Until then each broker can go back to the old version; afterwards none can."}, mixinStandardHelpOptions = true)
+                "Until then each broker can go back to the old version; afterwards none can."
+            },
+            mixinStandardHelpOptions = true)
     static final class Upgrade extends Change {
         @Override
         String change(int timeoutSeconds) throws IOException, InterruptedException {
             ClusterTarget.await(timeoutSeconds, "repeat the command", () -> target.leader("upgrade"));
-            return "The cluster has feature level " + target.report().number("featureLevel") + ", the highest that its brokers know.";
+            return "The cluster has feature level " + target.report().number("featureLevel")
+                    + ", the highest that its brokers know.";
         }
     }
 

@@ -1,7 +1,5 @@
 package org.larchmq.server.cli;
 
-import org.larchmq.tls.Password;
-import org.larchmq.tls.TlsFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
@@ -11,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.member.Directory;
+import org.larchmq.tls.Password;
+import org.larchmq.tls.TlsFiles;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
@@ -38,8 +38,12 @@ final class ClusterTarget {
     }
 
     private static final class Certificate {
-        @Option(names = "--certificate", paramLabel = "FILE", required = true,
-                description = "A certificate that the brokers accept as a member's; with --data the broker's own if not given.")
+        @Option(
+                names = "--certificate",
+                paramLabel = "FILE",
+                required = true,
+                description =
+                        "A certificate that the brokers accept as a member's; with --data the broker's own if not given.")
         private Path file;
 
         @Option(names = "--key", paramLabel = "FILE", description = "Its private key.")
@@ -48,7 +52,11 @@ final class ClusterTarget {
         @Option(names = "--key-password-file", paramLabel = "FILE", description = "The password of that key.")
         private Path password;
 
-        @Option(names = "--trust", paramLabel = "FILE", required = true, description = "What signs the certificates of the brokers.")
+        @Option(
+                names = "--trust",
+                paramLabel = "FILE",
+                required = true,
+                description = "What signs the certificates of the brokers.")
         private Path trust;
     }
 
@@ -71,8 +79,10 @@ final class ClusterTarget {
         String address = address();
         String id = status(address).brokers().get(0).get("id"); // a broker names itself first
         if (report(address).broker(id).filter(ClusterReport::isInStep).isPresent()) return;
-        throw new CommandException(ExitCodes.FAILED, "the broker at " + address
-                + " is not in step with a leader. Remedy: wait; 'larchmq cluster status' tells what is missing");
+        throw new CommandException(
+                ExitCodes.FAILED,
+                "the broker at " + address
+                        + " is not in step with a leader. Remedy: wait; 'larchmq cluster status' tells what is missing");
     }
 
     /** Something that is asked again until it holds. */

@@ -88,9 +88,9 @@ final class Commands {
                 .addSubcommand("remove", new ClusterCommands.Remove())
                 .addSubcommand("replace", new ClusterCommands.Replace())
                 .addSubcommand("ready", new ClusterReadyCommand())
-.addSubcommand("upgrade", new ClusterCommands.Upgrade())
-.addSubcommand("backup", new ClusterBackupCommand())
-.addSubcommand("recover", new ClusterRecoverCommand());
+                .addSubcommand("upgrade", new ClusterCommands.Upgrade())
+                .addSubcommand("backup", new ClusterBackupCommand())
+                .addSubcommand("recover", new ClusterRecoverCommand());
     }
 
     private static CommandLine queue() {

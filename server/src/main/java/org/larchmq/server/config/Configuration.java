@@ -1,7 +1,5 @@
 package org.larchmq.server.config;
 
-import org.larchmq.cluster.group.GroupSettings;
-import org.larchmq.cluster.member.Reach;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +24,9 @@ import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
+import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.cluster.member.Reach;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
 
@@ -146,17 +146,25 @@ public final class Configuration {
      */
     public Optional<ClusterSettings> cluster(boolean bootstrap) {
         if (parsed(SettingKeys.CLUSTER_NAME).equals(SettingKey.AUTO)) return Optional.empty();
-        
+
         try {
             Path password = file(SettingKeys.DISCOVERY_PASSWORD, Path.of(""));
             return Optional.of(new ClusterSettings(
                     text(SettingKeys.CLUSTER_NAME),
                     bootstrap,
-                    list(SettingKeys.CLUSTER_SEEDS), portAfterPlain(SettingKeys.CLUSTER_PORT, 2),
+                    list(SettingKeys.CLUSTER_SEEDS),
+                    portAfterPlain(SettingKeys.CLUSTER_PORT, 2),
                     wholeNumber(SettingKeys.CLUSTER_REPLICAS),
                     wholeNumber(SettingKeys.KEEP_FOR_REPLICAS),
- new Reach(textOrEmpty(SettingKeys.ADVERTISE), textOrEmpty(SettingKeys.ADVERTISE_TO_CLIENTS), list(SettingKeys.CLUSTER_MEMBERS)),
- new GroupSettings(portAfterPlain(SettingKeys.GROUP_PORT, 4), text(SettingKeys.DISCOVERY), textOrEmpty(SettingKeys.DISCOVERY_USER), password == null ? Password.NONE : Password.inFile(password))));
+                    new Reach(
+                            textOrEmpty(SettingKeys.ADVERTISE),
+                            textOrEmpty(SettingKeys.ADVERTISE_TO_CLIENTS),
+                            list(SettingKeys.CLUSTER_MEMBERS)),
+                    new GroupSettings(
+                            portAfterPlain(SettingKeys.GROUP_PORT, 4),
+                            text(SettingKeys.DISCOVERY),
+                            textOrEmpty(SettingKeys.DISCOVERY_USER),
+                            password == null ? Password.NONE : Password.inFile(password))));
         } catch (IllegalArgumentException e) {
             throw outOfRange(e.getMessage());
         }

@@ -101,7 +101,10 @@ public final class SettingKeys {
     static final SettingKey TLS_KEY_PASSWORD =
             auto("tls.keyPasswordFile", TEXT, "has none", "File with the password of an encrypted key.");
     static final SettingKey TLS_TRUST = auto(
-            "tls.trust", TEXT, "trusts none", "File of the certificates that those of clients and of other brokers must be, or be signed with.");
+            "tls.trust",
+            TEXT,
+            "trusts none",
+            "File of the certificates that those of clients and of other brokers must be, or be signed with.");
     static final SettingKey CLIENT_CERTIFICATES = key(
             "tls.clientCertificates",
             CERTIFICATES,
@@ -246,20 +249,37 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             "takes network.port plus 2, or any free one if that is 0",
             "TCP port for the other brokers of the cluster, on the address network.host; 0 takes any free one.");
-    static final SettingKey ADVERTISE = auto("cluster.advertise", TEXT, "takes network.host",
+    static final SettingKey ADVERTISE = auto(
+            "cluster.advertise",
+            TEXT,
+            "takes network.host",
             "HOST or HOST:PORT where the other brokers reach this one. Needed when network.host is 0.0.0.0.");
-    static final SettingKey ADVERTISE_TO_CLIENTS = auto("cluster.advertiseToClients", TEXT, "takes the host of cluster.advertise",
+    static final SettingKey ADVERTISE_TO_CLIENTS = auto(
+            "cluster.advertiseToClients",
+            TEXT,
+            "takes the host of cluster.advertise",
             "HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for TLS.");
-    static final SettingKey CLUSTER_MEMBERS = auto("cluster.members", TEXT, "asks for exactly the names of this broker's own certificate",
+    static final SettingKey CLUSTER_MEMBERS = auto(
+            "cluster.members",
+            TEXT,
+            "asks for exactly the names of this broker's own certificate",
             "Host names and addresses, with commas between them, of which the certificate of a broker or of a cluster command"
                     + " needs one; *.example.com stands for one label.");
-    static final SettingKey GROUP_PORT = auto("cluster.groupPort", WHOLE_NUMBER, "takes network.port plus 4, or any free one if that is 0",
+    static final SettingKey GROUP_PORT = auto(
+            "cluster.groupPort",
+            WHOLE_NUMBER,
+            "takes network.port plus 4, or any free one if that is 0",
             "TCP port on which JGroups finds and watches the other brokers.");
-    static final SettingKey DISCOVERY = key("cluster.discovery", TEXT, "seeds",
+    static final SettingKey DISCOVERY = key(
+            "cluster.discovery",
+            TEXT,
+            "seeds",
             "How brokers are found beside cluster.seeds: seeds for no other way, dns:NAME for the addresses of a name, or the"
                     + " JDBC URL of a database whose driver is in lib/.");
-    static final SettingKey DISCOVERY_USER = auto("cluster.discoveryUser", TEXT, "has none", "User of the database of cluster.discovery.");
-    static final SettingKey DISCOVERY_PASSWORD = auto("cluster.discoveryPasswordFile", TEXT, "has none", "File with the password of that user.");
+    static final SettingKey DISCOVERY_USER =
+            auto("cluster.discoveryUser", TEXT, "has none", "User of the database of cluster.discovery.");
+    static final SettingKey DISCOVERY_PASSWORD =
+            auto("cluster.discoveryPasswordFile", TEXT, "has none", "File with the password of that user.");
     static final SettingKey CLUSTER_REPLICAS = key(
             "cluster.replicas",
             WHOLE_NUMBER,

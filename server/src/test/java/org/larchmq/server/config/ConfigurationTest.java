@@ -20,9 +20,12 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.TlsSettings;
+import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.cluster.member.Reach;
 import org.larchmq.server.config.Configuration.Given;
 import org.larchmq.server.config.Configuration.Value;
+import org.larchmq.tls.Password;
 
 class ConfigurationTest {
     private static final Path DATA = Path.of("data");
@@ -85,6 +88,13 @@ class ConfigurationTest {
         texts.put("cluster.name", "shop");
         texts.put("cluster.seeds", "a:1, b:2");
         texts.put("cluster.port", "61");
+        texts.put("cluster.advertise", "c:3");
+        texts.put("cluster.advertiseToClients", "d");
+        texts.put("cluster.members", "a, *.b");
+        texts.put("cluster.groupPort", "63");
+        texts.put("cluster.discovery", "dns:e");
+        texts.put("cluster.discoveryUser", "f");
+        texts.put("cluster.discoveryPasswordFile", "/g");
         texts.put("cluster.replicas", "5");
         texts.put("cluster.keepForReplicas", "62");
         texts.put("destinations.createOnFirstUse", "false");
@@ -123,7 +133,15 @@ class ConfigurationTest {
         assertThatThrownBy(() -> tls.files().keyPassword().read()).hasMessageContaining("/password");
         assertThat(settings.transactional()).isEqualTo(new HalfSettings(51, 52, 53, Undecided.KEEP, 54));
         assertThat(configuration.cluster(true))
-                .contains(new ClusterSettings("shop", true, List.of("a:1", "b:2"), 61, 5, 62));
+                .contains(new ClusterSettings(
+                        "shop",
+                        true,
+                        List.of("a:1", "b:2"),
+                        61,
+                        5,
+                        62,
+                        new Reach("c:3", "d", List.of("a", "*.b")),
+                        new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g")))));
         assertThat(settings.destinations().createOnFirstUse()).isFalse();
         assertThat(configuration.anonymousAllowed()).isFalse();
         assertThat(configuration.usersFile(DATA)).isEqualTo(DATA.resolve("other.yaml"));

@@ -1,7 +1,5 @@
 package org.larchmq.server.process;
 
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.ConnectionFactory;
@@ -9,6 +7,8 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,7 +76,8 @@ class ClusterLogTest {
         await("both are replicas", () -> status(first).contains("replicas=2"));
         send(first, "kept", 10);
         send(first, "later", 3_000); // so that the first ones are read from the disk
-        Path segment = directory.resolve("first/commitlog").resolve(segments("first").get(0));
+        Path segment =
+                directory.resolve("first/commitlog").resolve(segments("first").get(0));
         flip(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("x".repeat(1_000)));
         assertThat(receive(first, "kept", 10)).isEqualTo(10);
     }

@@ -5,6 +5,7 @@ import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
+
 /**
  * Copies the committed part of a replica's log while another process appends to it and deletes from it. Each entry is checked.
  * The copy is a log that was closed cleanly, and that no other broker has. One thread.
@@ -81,7 +82,9 @@ public final class LogBackup implements AutoCloseable {
             LogRange range;
             do {
                 range = reader.read(at, mark, READ_BYTES);
-                if (range == null) throw new StoreException(StoreError.DAMAGED_ENTRY, source.describe(path), at - base, "the entry is gone", null);
+                if (range == null)
+                    throw new StoreException(
+                            StoreError.DAMAGED_ENTRY, source.describe(path), at - base, "the entry is gone", null);
                 noteEnd(range);
                 pace.afterRead(range.bytes().remaining());
                 copy.write(range.bytes(), range.from() - base);

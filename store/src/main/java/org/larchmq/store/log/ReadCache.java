@@ -1,11 +1,11 @@
 package org.larchmq.store.log;
 
-import java.util.function.LongConsumer;
-import org.larchmq.store.io.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 
 /**
  * Reads entries from segment files in ranges. A reader that goes forward costs one read of the disk per range, not per

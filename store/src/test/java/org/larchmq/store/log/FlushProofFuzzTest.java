@@ -1,12 +1,14 @@
 package org.larchmq.store.log;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import org.larchmq.store.io.DiskFile;
-import com.code_intelligence.jazzer.junit.FuzzTest;
-import org.larchmq.store.io.SimulatedDisk;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.log.ReplicaFixture.Replica;
+
 class FlushProofFuzzTest {
     private static final int SLOT_BYTES = 32;
 

@@ -1,16 +1,18 @@
 package org.larchmq.store.log;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import org.larchmq.store.io.DiskFile;
-import java.util.List;
-import java.util.Random;
-import org.larchmq.store.io.ReadPace;
-import org.larchmq.store.io.SimulatedDisk;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.log.ReplicaFixture.Replica;
+
 class LogBackupTest {
     private final Replica source = ReplicaFixture.open(new SimulatedDisk(1));
 
@@ -43,11 +45,13 @@ class LogBackupTest {
             }
             Replica restored = ReplicaFixture.open(target.afterPowerLoss());
             List<Long> found = new ArrayList<>();
-            for (long at = 0; at < restored.copy().endOffset(); ) at = restored.copy().visit(at, Long.MAX_VALUE, 1, into(found));
+            for (long at = 0; at < restored.copy().endOffset(); )
+                at = restored.copy().visit(at, Long.MAX_VALUE, 1, into(found));
             assertThat(found).as("mark %d", mark).isEqualTo(committed);
             ReplicaFixture.lead(restored, 2);
             ReplicaFixture.write(restored, new Random(mark), 10);
-            assertThat(LogVerifier.verify(restored.disk(), "commitlog").faults()).isEmpty();
+            assertThat(LogVerifier.verify(restored.disk(), "commitlog").faults())
+                    .isEmpty();
         }
     }
 
