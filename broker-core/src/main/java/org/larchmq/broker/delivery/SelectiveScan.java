@@ -62,7 +62,7 @@ final class SelectiveScan {
         this.subscription = feed.subscription();
         this.message = dispatcher.message();
         this.companions = new Companions(feed, all);
-        this.tags = new TagIndexes(feed.handouts(), message);
+        this.tags = new TagIndexes(feed.handouts(), message, all::size);
     }
 
     // ---- who picks
@@ -86,6 +86,7 @@ final class SelectiveScan {
         if (!left.isEmpty()) return;
         bySelector.remove(consumer.selectorText());
         all.remove(left);
+        tags.trim();
         feed.keyed().order().ended(left.line());
     }
 

@@ -1,5 +1,6 @@
 package org.larchmq.broker.delivery;
 
+import java.util.function.IntSupplier;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +14,13 @@ import java.util.function.LongUnaryOperator;
  */
 final class TagIndex {
     static final int ROWS_OF_A_BLOCK = 4096;
-    private static final int MOST_BLOCKS = 64;
+
+    /** Blocks that are kept beside two for each selector, which may reserve and deliver at places of its own. */
+    private static final int SPARE_BLOCKS = 64;
+
+    /** A block takes 28 KiB, so an index takes 42 MiB at most, and only with six million messages in its queue. */
+    private static final int BLOCK_LIMIT = 1536;
+
     private static final int CHAINS = 1024;
     /** With more tags than these each row of a block is compared. */
     private static final int MOST_CHAINS_FOLLOWED = 16;
@@ -22,20 +29,18 @@ final class TagIndex {
 
     private final LongUnaryOperator nextWaiting;
     private final LongToIntFunction tagHashes;
-    private final Map<Long, Block> blocks = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Block> eldest) {
-            return size() > MOST_BLOCKS;
-        }
-    };
+    private final Map<Long, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
+    private final IntSupplier selectors;
     private Block lastUsed = new Block(-1);
     private int rowsRead;
 
     /**
+     * @param selectors   gives the number of different selectors that look through the queue
      * @param nextWaiting gives the first place at or after one that is not settled; what is settled stays that
      * @param tagHashes   of the message at a place that was not settled when it was asked for
      */
-    TagIndex(LongUnaryOperator nextWaiting, LongToIntFunction tagHashes) {
+    TagIndex(IntSupplier selectors, LongUnaryOperator nextWaiting, LongToIntFunction tagHashes) {
+        this.selectors = selectors;
         this.nextWaiting = nextWaiting;
         this.tagHashes = tagHashes;
     }
@@ -58,8 +63,21 @@ final class TagIndex {
     }
 
     private Block block(long number) {
-        if (lastUsed.start != number * ROWS_OF_A_BLOCK) lastUsed = blocks.computeIfAbsent(number, Block::new);
+        if (lastUsed.start == number * ROWS_OF_A_BLOCK) return lastUsed;
+        lastUsed = blocks.computeIfAbsent(number, Block::new);
+        trim();
         return lastUsed;
+    }
+
+    /** Drops the least recently used blocks when they are too many, or when their messages are settled. */
+    void trim() {
+        int limit = Math.min(BLOCK_LIMIT, SPARE_BLOCKS + 2 * selectors.getAsInt());
+        while (blocks.size() > SPARE_BLOCKS) {
+            long eldest = blocks.keySet().iterator().next();
+            boolean isSettled = nextWaiting.applyAsLong(eldest * ROWS_OF_A_BLOCK) >= (eldest + 1) * ROWS_OF_A_BLOCK;
+            if (blocks.size() <= limit && !isSettled) return;
+            blocks.remove(eldest);
+        }
     }
 
     /** Rows whose tags are in one of the chains, in rising order. */

@@ -1,5 +1,6 @@
 package org.larchmq.broker.delivery;
 
+import java.util.function.IntSupplier;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 
@@ -7,11 +8,13 @@ import org.larchmq.broker.state.Lane;
 final class TagIndexes {
     private final Handouts handouts;
     private final StoredMessage message;
+    private final IntSupplier selectors;
     private final TagIndex[] logged = new TagIndex[Destination.PRIORITIES];
     private final TagIndex[] inMemory = new TagIndex[Destination.PRIORITIES];
 
     /** @param message is moved to the rows that are read */
-    TagIndexes(Handouts handouts, StoredMessage message) {
+    TagIndexes(Handouts handouts, StoredMessage message, IntSupplier selectors) {
+        this.selectors = selectors;
         this.handouts = handouts;
         this.message = message;
     }
@@ -23,9 +26,15 @@ final class TagIndexes {
         return all[priority];
     }
 
+    /** Gives back the memory that was kept for selectors that have left. */
+    void trim() {
+        for (TagIndex index : logged) if (index != null) index.trim();
+        for (TagIndex index : inMemory) if (index != null) index.trim();
+    }
+
     private TagIndex made(Lane lane, boolean isInMemory) {
         Handout handout = handouts.of(lane.priority(), isInMemory);
-        return new TagIndex(
+        return new TagIndex(selectors,
                 handout.cursor()::firstUnsettledFrom,
                 offset -> message.loadRow(lane, offset, isInMemory) ? message.tagHash(lane, offset, isInMemory) : 0);
     }

@@ -13,7 +13,7 @@ class TagIndexTest {
     private final int[] tags = new int[ROWS];
     private final boolean[] isSettled = new boolean[ROWS];
     private int reads;
-    private final TagIndex index = new TagIndex(this::nextWaiting, offset -> {
+    private final TagIndex index = new TagIndex(() -> 1, this::nextWaiting, offset -> {
         assertThat(isSettled[(int) offset]).as("its row may be gone").isFalse();
         reads++;
         return tags[(int) offset];
@@ -72,6 +72,25 @@ class TagIndexTest {
         }
         assertThat(found).isEqualTo(ROWS);
         assertThat(reads).isEqualTo(ROWS);
+    }
+
+    @Test
+    void selectorsFarApartKeepTheirBlocksUntilTheyLeave() {
+        int[] selectors = {200};
+        TagIndex deep = new TagIndex(() -> selectors[0], from -> from, offset -> 5);
+        Runnable allLook = () -> {
+            for (long i = 0; i < 200; i++) deep.next(new int[] {5}, i * TagIndex.ROWS_OF_A_BLOCK, Long.MAX_VALUE);
+        };
+        allLook.run();
+        deep.takeRowsRead();
+
+        allLook.run();
+        assertThat(deep.takeRowsRead()).isZero();
+
+        selectors[0] = 0;
+        deep.trim();
+        deep.next(new int[] {5}, 0, Long.MAX_VALUE);
+        assertThat(deep.takeRowsRead()).isEqualTo(TagIndex.ROWS_OF_A_BLOCK);
     }
 
     @Test
