@@ -37,26 +37,40 @@ public final class MeasureStarts {
         }
     }
 
-    /** An application's class path: jars, without an archive of classes. */
+    /** An application's class path: jars, without and with an archive of classes. */
     private void embedded() throws Exception {
-        String jars = HOME.resolve("lib") + "/*" + File.pathSeparator + Path.of("embedded", "target", "classes");
+        String classes = work.resolve("classes").toString();
         List<String> compile = List.of(
                 "-proc:none",
                 "-d",
-                work.toString(),
+                classes,
                 "-cp",
                 expanded(HOME.resolve("lib")) + Path.of("embedded", "target", "classes"),
                 Path.of("bench", "starts", "FirstMessage.java").toString());
         int problems = ToolProvider.getSystemJavaCompiler().run(null, null, null, compile.toArray(String[]::new));
         if (problems != 0) throw new IllegalStateException("build the project first: mvn -DskipTests package");
+        String jar = work.resolve("first.jar").toString();
+        java.util.spi.ToolProvider.findFirst("jar")
+                .orElseThrow()
+                .run(System.out, System.err, "cf", jar, "-C", classes, ".", "-C", "embedded/target/classes", "org");
+        String jars = expanded(HOME.resolve("lib")) + jar;
+        embedded("embedded", "-Xshare:auto", jars);
+
+        Path archive = work.resolve("classes.jsa");
+        start(List.of(java(), "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable", "-cp", jars, "FirstMessage"))
+                .waitFor();
+        embedded("archived", "-XX:SharedArchiveFile=" + archive, jars);
+    }
+
+    private void embedded(String name, String option, String jars) throws Exception {
         List<long[]> times = new ArrayList<>();
         for (int i = 0; i < starts; i++) {
-            Process java = start(List.of(java(), "-cp", work + File.pathSeparator + jars, "FirstMessage"));
+            Process java = start(List.of(java(), option, "-cp", jars, "FirstMessage"));
             times.add(steps(await(java, "")));
             java.waitFor();
         }
         String[] steps = {"broker", "connection", "first send", "first receive", "together"};
-        for (int step = 0; step < steps.length; step++) print("embedded, " + steps[step], column(times, step));
+        for (int step = 0; step < steps.length; step++) print(name + ", " + steps[step], column(times, step));
     }
 
     private void process(String name, Path left) throws Exception {

@@ -1,9 +1,9 @@
 package org.larchmq.broker.delivery;
 
-import java.util.function.IntSupplier;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
 

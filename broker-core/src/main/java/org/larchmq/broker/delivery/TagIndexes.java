@@ -34,7 +34,8 @@ final class TagIndexes {
 
     private TagIndex made(Lane lane, boolean isInMemory) {
         Handout handout = handouts.of(lane.priority(), isInMemory);
-        return new TagIndex(selectors,
+        return new TagIndex(
+                selectors,
                 handout.cursor()::firstUnsettledFrom,
                 offset -> message.loadRow(lane, offset, isInMemory) ? message.tagHash(lane, offset, isInMemory) : 0);
     }
