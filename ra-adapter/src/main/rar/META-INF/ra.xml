@@ -124,6 +124,11 @@
         <config-property-name>Name</config-property-name>
         <config-property-type>java.lang.String</config-property-type>
       </config-property>
+      <config-property>
+        <description>The same as Name</description>
+        <config-property-name>DestinationName</config-property-name>
+        <config-property-type>java.lang.String</config-property-type>
+      </config-property>
     </adminobject>
     <adminobject>
       <adminobject-interface>jakarta.jms.Topic</adminobject-interface>
@@ -131,6 +136,21 @@
       <config-property>
         <config-property-name>Name</config-property-name>
         <config-property-type>java.lang.String</config-property-type>
+      </config-property>
+      <config-property>
+        <description>The same as Name</description>
+        <config-property-name>DestinationName</config-property-name>
+        <config-property-type>java.lang.String</config-property-type>
+      </config-property>
+    </adminobject>
+    <!-- connections outside of the server's pool and transactions, which may have listeners and stay open -->
+    <adminobject>
+      <adminobject-interface>jakarta.jms.ConnectionFactory</adminobject-interface>
+      <adminobject-class>org.larchmq.jms.LarchConnectionFactory</adminobject-class>
+      <config-property>
+        <config-property-name>Uri</config-property-name>
+        <config-property-type>java.lang.String</config-property-type>
+        <config-property-value>tcp://localhost:5680</config-property-value>
       </config-property>
     </adminobject>
   </resourceadapter>

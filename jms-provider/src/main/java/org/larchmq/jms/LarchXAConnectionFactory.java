@@ -20,6 +20,7 @@ import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.session.LarchXaConnection;
 import org.larchmq.jms.internal.time.Clock;
+import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.jms.internal.transaction.RecoveryXaResource;
 
 /**
@@ -32,56 +33,80 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
         implements XAConnectionFactory, XAQueueConnectionFactory, XATopicConnectionFactory {
     private static final long serialVersionUID = 1;
 
+    private final transient Associations associations;
+
     /** For the broker on this machine and its default port. */
-    public LarchXAConnectionFactory() {}
+    public LarchXAConnectionFactory() {
+        associations = new Associations();
+    }
 
     /** @throws IllegalArgumentException saying what is wrong with the URI and where */
     public LarchXAConnectionFactory(String uri) {
-        super(uri);
+        this(uri, new Associations());
     }
 
     LarchXAConnectionFactory(LarchUri uri) {
         super(uri);
+        associations = new Associations();
+    }
+
+    private LarchXAConnectionFactory(String uri, Associations associations) {
+        super(uri);
+        this.associations = associations;
+    }
+
+    /**
+     * Returns a factory for another URI whose sessions can join the branches of this factory's sessions, if broker and user
+     * are the same. Sessions of unrelated factories get a branch each, which costs a transaction a second prepare and commit.
+     *
+     * @throws IllegalArgumentException saying what is wrong with the URI and where
+     */
+    public LarchXAConnectionFactory sibling(String uri) {
+        return new LarchXAConnectionFactory(uri, associations);
+    }
+
+    private LarchXaConnection open(LarchUri to) throws JMSException {
+        return LarchXaConnection.open(to, associations);
     }
 
     @Override
     public XAConnection createXAConnection() throws JMSException {
-        return LarchXaConnection.open(uri());
+        return open(uri());
     }
 
     @Override
     public XAConnection createXAConnection(String user, String password) throws JMSException {
-        return LarchXaConnection.open(uriFor(user, password));
+        return open(uriFor(user, password));
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection() throws JMSException {
-        return LarchXaConnection.open(uri());
+        return open(uri());
     }
 
     @Override
     public XAQueueConnection createXAQueueConnection(String user, String password) throws JMSException {
-        return LarchXaConnection.open(uriFor(user, password));
+        return open(uriFor(user, password));
     }
 
     @Override
     public XATopicConnection createXATopicConnection() throws JMSException {
-        return LarchXaConnection.open(uri());
+        return open(uri());
     }
 
     @Override
     public XATopicConnection createXATopicConnection(String user, String password) throws JMSException {
-        return LarchXaConnection.open(uriFor(user, password));
+        return open(uriFor(user, password));
     }
 
     @Override
     public XAJMSContext createXAContext() {
-        return OpenContexts.over(Unchecked.get(() -> LarchXaConnection.open(uri())));
+        return OpenContexts.over(Unchecked.get(() -> open(uri())));
     }
 
     @Override
     public XAJMSContext createXAContext(String user, String password) {
-        return OpenContexts.over(Unchecked.get(() -> LarchXaConnection.open(uriFor(user, password))));
+        return OpenContexts.over(Unchecked.get(() -> open(uriFor(user, password))));
     }
 
     /**

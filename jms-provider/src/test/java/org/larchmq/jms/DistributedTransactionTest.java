@@ -50,6 +50,7 @@ class DistributedTransactionTest {
 
     private Broker broker;
     private final List<AutoCloseable> open = new ArrayList<>();
+    private final LarchXAConnectionFactory factories = new LarchXAConnectionFactory();
     private int xids;
 
     private record TestXid(byte[] global, byte[] qualifier) implements Xid {
@@ -134,7 +135,7 @@ class DistributedTransactionTest {
     }
 
     private LarchXAConnectionFactory factory() {
-        return new LarchXAConnectionFactory("tcp://localhost:" + broker.port() + "?requestTimeout=20s");
+        return factories.sibling("tcp://localhost:" + broker.port() + "?requestTimeout=20s");
     }
 
     private XAConnection connect() throws JMSException {
@@ -387,6 +388,15 @@ class DistributedTransactionTest {
             XAResource here = connect().createXASession().getXAResource();
             assertThat(here.isSameRM(there.createXASession().getXAResource())).isFalse();
             assertThat(here.isSameRM(here)).isTrue();
+        }
+    }
+
+    @Test
+    void aSessionOfAnUnrelatedFactoryNeedsABranchOfItsOwn() throws Exception {
+        try (XAConnection unrelated = new LarchXAConnectionFactory(factory().getUri()).createXAConnection()) {
+            XAResource here = connect().createXASession().getXAResource();
+            assertThat(here.isSameRM(unrelated.createXASession().getXAResource()))
+                    .isFalse();
         }
     }
 

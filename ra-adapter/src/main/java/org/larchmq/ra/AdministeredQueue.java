@@ -20,6 +20,15 @@ public final class AdministeredQueue implements Queue, DestinationReference, Ser
         this.name = name;
     }
 
+    public String getDestinationName() {
+        return name;
+    }
+
+    /** Sets the name, as Open Liberty does for a {@code JMSDestinationDefinition}. An empty value changes nothing. */
+    public void setDestinationName(String given) {
+        if (given != null && !given.isBlank()) name = given;
+    }
+
     @Override
     public LarchQueue destination() {
         if (name == null || name.isBlank()) {

@@ -11,8 +11,10 @@ import org.larchmq.ra.inbound.BrokerSource;
  * @param lookup    the JNDI name of a connection factory; null for none
  * @param own       what the activation says
  * @param ofAdapter what the resource adapter says
+ * @param family    of the adapter's factories
  */
-record ChosenBroker(String lookup, Login own, Login ofAdapter) implements BrokerSource {
+record ChosenBroker(String lookup, Login own, Login ofAdapter, LarchXAConnectionFactory family)
+        implements BrokerSource {
     Login login() throws NamingException {
         if (lookup == null) return own.or(ofAdapter);
         Object found = new InitialContext().lookup(lookup);
@@ -24,11 +26,11 @@ record ChosenBroker(String lookup, Login own, Login ofAdapter) implements Broker
 
     @Override
     public LarchXAConnectionFactory factory() throws NamingException {
-        return login().factory();
+        return login().factory(family);
     }
 
     @Override
     public String toString() {
-        return lookup == null ? own.or(ofAdapter).url() : "connectionFactoryLookup=" + lookup;
+        return lookup == null ? own.or(ofAdapter).address() : "connectionFactoryLookup=" + lookup;
     }
 }

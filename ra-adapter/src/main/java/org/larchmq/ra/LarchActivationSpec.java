@@ -7,6 +7,9 @@ import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.ResourceAdapter;
 import java.io.Serializable;
+import org.larchmq.jms.LarchXAConnectionFactory;
+import org.larchmq.ra.inbound.Reconnecting;
+import org.larchmq.ra.inbound.Redelivering;
 import org.larchmq.ra.inbound.Subscription;
 
 /**
@@ -17,6 +20,7 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
     private static final long serialVersionUID = 1;
     private static final String AUTO = "Auto-acknowledge", DUPS_OK = "Dups-ok-acknowledge";
     private static final String DURABLE = "Durable", NON_DURABLE = "NonDurable";
+    private static final int HOUR_MILLIS = 3_600_000;
 
     private transient ResourceAdapter adapter;
     private Login login = Login.NONE;
@@ -30,6 +34,12 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
     private String subscriptionName;
     private String clientId;
     private Integer maxSession = 15;
+    private Integer maxMessages = 1;
+    private Integer redeliveryDelay = -1;
+    private Integer maxDeliveries = -1;
+    private Integer initialReconnectDelay = 500;
+    private Integer maxReconnectDelay = 30_000;
+    private Integer maxReconnectAttempts = -1;
 
     /** @throws InvalidPropertyException that names the property, its value, and what is expected */
     @Override
@@ -47,12 +57,25 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
         if (isDurable() && isEmpty(subscriptionName)) {
             throw invalid("subscriptionName", null, "a name, because subscriptionDurability is Durable");
         }
-        if (maxSession < 1 || maxSession > 10_000) throw invalid("maxSession", maxSession, "1 to 10000");
-        try {
-            if (login.url() != null) login.factory();
-        } catch (IllegalArgumentException e) {
-            throw invalid("url", login.url(), "the URL of a broker: " + e.getMessage());
+        expectBetween("maxSession", maxSession, 1, 10_000);
+        expectBetween("maxMessages", maxMessages, 1, 50);
+        expectBetween("redeliveryDelay", redeliveryDelay, -1, Integer.MAX_VALUE);
+        if (maxDeliveries == null || maxDeliveries < 1 && maxDeliveries != -1) {
+            throw invalid("maxDeliveries", maxDeliveries, "a positive number, or -1 for the broker's limit");
         }
+        expectBetween("initialReconnectDelay", initialReconnectDelay, 1, HOUR_MILLIS);
+        expectBetween("maxReconnectDelay", maxReconnectDelay, 1, HOUR_MILLIS);
+        expectBetween("maxReconnectAttempts", maxReconnectAttempts, -1, Integer.MAX_VALUE);
+        try {
+            if (login.url() != null) login.factory(new LarchXAConnectionFactory());
+        } catch (IllegalArgumentException e) {
+            throw invalid("url", login.address(), "the URL of a broker: " + e.getMessage());
+        }
+    }
+
+    private static void expectBetween(String property, Integer value, int least, int most)
+            throws InvalidPropertyException {
+        if (value == null || value < least || value > most) throw invalid(property, value, least + " to " + most);
     }
 
     private static void expectOneOf(String property, String value, String one, String other)
@@ -86,11 +109,21 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
                 isDurable(),
                 isEmpty(clientId) ? null : clientId,
                 DUPS_OK.equalsIgnoreCase(acknowledgeMode) ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE,
-                maxSession);
+                maxSession,
+                maxMessages,
+                new Redelivering(redeliveryDelay, maxDeliveries));
     }
 
-    ChosenBroker broker(Login ofAdapter) {
-        return new ChosenBroker(isEmpty(connectionFactoryLookup) ? null : connectionFactoryLookup, login, ofAdapter);
+    Reconnecting reconnecting() {
+        return new Reconnecting(initialReconnectDelay, maxReconnectDelay, maxReconnectAttempts);
+    }
+
+    ChosenBroker broker(LarchResourceAdapter owner) {
+        return new ChosenBroker(
+                isEmpty(connectionFactoryLookup) ? null : connectionFactoryLookup,
+                login,
+                owner.login(),
+                owner.family());
     }
 
     // Properties.
@@ -209,5 +242,59 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
     /** @param sessions how many instances of the bean work at the same time */
     public void setMaxSession(Integer sessions) {
         maxSession = sessions;
+    }
+
+    public Integer getMaxMessages() {
+        return maxMessages;
+    }
+
+    /** @param messages how many an instance is lent at once; each has a transaction of its own */
+    public void setMaxMessages(Integer messages) {
+        maxMessages = messages;
+    }
+
+    public Integer getRedeliveryDelay() {
+        return redeliveryDelay;
+    }
+
+    /** @param millis how long a failed message waits; -1 for what the broker has set */
+    public void setRedeliveryDelay(Integer millis) {
+        redeliveryDelay = millis;
+    }
+
+    public Integer getMaxDeliveries() {
+        return maxDeliveries;
+    }
+
+    /** @param attempts after which a message is a dead letter, unless the broker allows fewer; -1 for its limit */
+    public void setMaxDeliveries(Integer attempts) {
+        maxDeliveries = attempts;
+    }
+
+    public Integer getInitialReconnectDelay() {
+        return initialReconnectDelay;
+    }
+
+    /** @param millis the longest first pause after a failure; pauses double from there */
+    public void setInitialReconnectDelay(Integer millis) {
+        initialReconnectDelay = millis;
+    }
+
+    public Integer getMaxReconnectDelay() {
+        return maxReconnectDelay;
+    }
+
+    /** @param millis the longest pause between two attempts to connect */
+    public void setMaxReconnectDelay(Integer millis) {
+        maxReconnectDelay = millis;
+    }
+
+    public Integer getMaxReconnectAttempts() {
+        return maxReconnectAttempts;
+    }
+
+    /** @param attempts how often to try again in one outage; -1 for no limit */
+    public void setMaxReconnectAttempts(Integer attempts) {
+        maxReconnectAttempts = attempts;
     }
 }

@@ -4,11 +4,11 @@ import jakarta.resource.NotSupportedException;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.BootstrapContext;
+import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.ResourceAdapter;
 import jakarta.resource.spi.ResourceAdapterInternalException;
 import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.resource.spi.work.WorkManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.Timer;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
+import org.larchmq.jms.LarchXAConnectionFactory;
 import org.larchmq.ra.inbound.EndpointActivation;
+import org.larchmq.ra.inbound.Server;
 
 /**
  * Connects an application server to a LarchMQ broker. Its properties are those of every connection whose factory or
@@ -31,9 +32,9 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     private static final Logger LOG = System.getLogger(LarchResourceAdapter.class.getName());
 
     private final Map<Activated, EndpointActivation> activations = new HashMap<>();
+    private final LarchXAConnectionFactory family = new LarchXAConnectionFactory();
     private volatile Login login = Login.DEFAULT;
-    private volatile WorkManager threads;
-    private volatile Timer timer;
+    private volatile Server server;
 
     /** A message-driven bean, as the server names it when it deactivates it. */
     private record Activated(MessageEndpointFactory endpoints, ActivationSpec spec) {}
@@ -70,13 +71,19 @@ public final class LarchResourceAdapter implements ResourceAdapter {
         return login;
     }
 
+    /** Returns the factory whose siblings make all connections, so that a bean receives and sends in one branch. */
+    public LarchXAConnectionFactory family() {
+        return family;
+    }
+
     // Life.
 
     @Override
-    public void start(BootstrapContext server) throws ResourceAdapterInternalException {
-        threads = server.getWorkManager();
+    public void start(BootstrapContext context) throws ResourceAdapterInternalException {
+
         try {
-            timer = server.createTimer();
+            server = new Server(
+                    context.getWorkManager(), context.createTimer(), context.getTransactionSynchronizationRegistry());
         } catch (UnavailableException e) {
             throw new ResourceAdapterInternalException(
                     "the server has no timer, which the adapter needs to connect again after a loss: " + e.getMessage(),
@@ -92,16 +99,23 @@ public final class LarchResourceAdapter implements ResourceAdapter {
             activations.clear();
         }
         left.forEach(EndpointActivation::end);
-        timer.cancel();
+        if (server != null) server.timer().cancel();
     }
 
     /** Returns at once: the bean is connected in a thread of the server, as soon as there is a broker. */
     @Override
     public void endpointActivation(MessageEndpointFactory endpoints, ActivationSpec spec) throws ResourceException {
         LarchActivationSpec own = own(spec);
-        own.validate(); // not every server does
+        try {
+            own.validate(); // not every server does
+        } catch (InvalidPropertyException e) {
+            throw new InvalidPropertyException(
+                    "the message-driven bean " + EndpointActivation.nameOf(endpoints) + " cannot be activated: "
+                            + e.getMessage(),
+                    e);
+        }
         EndpointActivation activation =
-                new EndpointActivation(endpoints, own.subscription(), own.broker(login), threads, timer);
+                new EndpointActivation(endpoints, own.subscription(), own.broker(this), own.reconnecting(), server);
         synchronized (activations) {
             activations.put(new Activated(endpoints, spec), activation);
         }
@@ -130,7 +144,7 @@ public final class LarchResourceAdapter implements ResourceAdapter {
         Set<Login> logins = new LinkedHashSet<>();
         for (ActivationSpec spec : specs) {
             try {
-                logins.add(own(spec).broker(login).login());
+                logins.add(own(spec).broker(this).login());
             } catch (NamingException e) {
                 LOG.log(
                         Level.WARNING,
@@ -139,7 +153,7 @@ public final class LarchResourceAdapter implements ResourceAdapter {
             }
         }
         List<XAResource> resources = new ArrayList<>();
-        for (Login one : logins) resources.addAll(one.factory().createRecoveryResources());
+        for (Login one : logins) resources.addAll(one.factory(family).createRecoveryResources());
         return resources.toArray(XAResource[]::new);
     }
 
@@ -155,6 +169,6 @@ public final class LarchResourceAdapter implements ResourceAdapter {
 
     @Override
     public String toString() {
-        return "LarchResourceAdapter[" + login.url() + "]";
+        return "LarchResourceAdapter[" + login.address() + "]";
     }
 }

@@ -41,18 +41,28 @@ public record Login(String url, String user, String password) implements Seriali
                 url != null ? url : other.url, hasUser ? user : other.user, hasUser ? password : other.password);
     }
 
-    /** @throws IllegalArgumentException saying what is wrong with the URL and where */
-    public LarchXAConnectionFactory factory() {
-        LarchXAConnectionFactory factory = new LarchXAConnectionFactory(url);
+    /**
+     * Returns a new factory for this login.
+     *
+     * @param family whose branches the factory's sessions can join
+     * @throws IllegalArgumentException saying what is wrong with the URL and where
+     */
+    public LarchXAConnectionFactory factory(LarchXAConnectionFactory family) {
+        LarchXAConnectionFactory factory = family.sibling(url);
         if (user == null) return factory;
         factory.setUser(user);
         factory.setPassword(password == null ? "" : password);
         return factory;
     }
 
+    /** Returns the URL for logs and errors: without its options and user, where passwords may be. */
+    public String address() {
+        return url == null ? null : url.replaceFirst("(?s)[?;].*", "").replaceFirst("//.*@", "//");
+    }
+
     /** Does not show the password. */
     @Override
     public String toString() {
-        return "Login[" + url + (user == null ? "" : ", user=" + user) + "]";
+        return "Login[" + address() + (user == null ? "" : ", user=" + user) + "]";
     }
 }

@@ -29,8 +29,10 @@ class ArchitectureTest {
                         "javax.transaction.xa..",
                         "jakarta.jms..",
                         "jakarta.resource..",
+                        "jakarta.transaction",
                         "org.larchmq.jms",
                         "org.larchmq.jms.destination",
+                        "org.larchmq.jms.extension",
                         "org.larchmq.jms.spi",
                         "org.larchmq.ra..")
                 .check(CLASSES);

@@ -17,8 +17,10 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.embedded.EmbeddedLarchMQ;
+import org.larchmq.ra.inbound.EndpointActivation;
 import org.larchmq.ra.outbound.LarchManagedConnectionFactory;
 
 /** Message-driven beans: activation, transactions, redelivery, reconnecting, deactivation. */
@@ -308,9 +311,138 @@ class InboundTest {
         spec.setSubscriptionDurability("Forever");
         assertThatThrownBy(() -> adapter.endpointActivation(new TestBeans(true, this::process), spec))
                 .isInstanceOf(InvalidPropertyException.class)
-                .hasMessageContainingAll("subscriptionDurability", "Forever", "Durable or NonDurable");
+                .hasMessageContainingAll(
+                        "TestBeans$Bean", "subscriptionDurability", "Forever", "Durable or NonDurable");
         assertThatThrownBy(() -> new LarchActivationSpec().validate())
                 .hasMessageContainingAll("destinationLookup", "JNDI");
+    }
+
+    @Test
+    void aMessageComesAgainWhenTheServerFailsBeforeItIsPartOfATransaction() throws Exception {
+        TestBeans beans = new TestBeans(true, message -> {
+            if (!message.getJMSRedelivered()) throw new Exception("thrown by the test");
+            process(message);
+        });
+        beans.unenlisted.set(1);
+        adapter.endpointActivation(beans, queue("in"));
+        send("in", 1);
+        assertThat(take(1)).containsExactly("m0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"throws in a transaction", "marks its transaction", "throws"})
+    void aMessageIsADeadLetterAfterTheDeliveriesOfItsBean(String how) throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxDeliveries(2);
+        adapter.endpointActivation(
+                new TestBeans(how.endsWith("transaction"), message -> {
+                    process(message);
+                    if (how.startsWith("throws")) throw new Exception("thrown by the test");
+                    TestServer.transactions().setRollbackOnly();
+                }),
+                spec);
+        adapter.endpointActivation(
+                new TestBeans(
+                        true, message -> processed.add(message.getStringProperty("JMS_LARCH_DEAD_LETTER_REASON"))),
+                queue("DLQ"));
+        send("in", 1);
+        assertThat(take(3)).containsExactly("m0", "m0", "maxDeliveries=2 of the message-driven bean");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedMessageWaitsForTheDelayOfItsBean(boolean isTransacted) throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxSession(1);
+        spec.setRedeliveryDelay(3_600_000);
+        send("in", 10);
+        adapter.endpointActivation(
+                new TestBeans(isTransacted, message -> {
+                    process(message);
+                    throw new Exception("thrown by the test");
+                }),
+                spec);
+        assertThat(take(10)).containsExactly(texts(10));
+    }
+
+    @Test
+    void asManyInstancesAsMaxSessionWorkAtOnce() throws Exception {
+        CyclicBarrier together = new CyclicBarrier(3);
+        LarchActivationSpec spec = queue("in");
+        TestBeans beans = new TestBeans(true, message -> {
+            together.await(SECONDS, TimeUnit.SECONDS);
+            process(message);
+        });
+        send("in", 9);
+        adapter.endpointActivation(beans, spec);
+        assertThat(take(9)).containsExactlyInAnyOrder(texts(9));
+        adapter.endpointDeactivation(beans, spec);
+        assertThat(beans.released).hasValue(3);
+    }
+
+    @Test
+    void messagesThatAreLentTogetherHaveATransactionEach() throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxMessages(10);
+        send("in", 100);
+        adapter.endpointActivation(
+                new TestBeans(true, message -> {
+                    boolean fails = message.getBody(String.class).endsWith("5") && !message.getJMSRedelivered();
+                    if (fails) throw new Exception("thrown by the test");
+                    process(message);
+                }),
+                spec);
+        assertThat(take(100)).containsExactlyInAnyOrder(texts(100));
+    }
+
+    /** Activates a bean that cannot listen, and returns what is logged until it gives up. */
+    private List<String> logOf(LarchActivationSpec spec) throws Exception {
+        Logger log = Logger.getLogger(EndpointActivation.class.getName());
+        log.setFilter(line -> !processed.add(line.getLevel() + " " + line.getMessage()));
+        try {
+            spec.setInitialReconnectDelay(1);
+            spec.setMaxReconnectDelay(5);
+            spec.setMaxReconnectAttempts(4);
+            adapter.endpointActivation(new TestBeans(true, this::process), spec);
+            return take(2);
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%s", "failover:(%s)"})
+    void anOutageIsLoggedOnceAndTheBeanGivesUpAfterItsAttempts(String url) throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setUrl(url.formatted("tcp://127.0.0.1:1") + "?user=ann&password=hidden");
+        List<String> log = logOf(spec);
+        assertThat(log.get(0)).contains("WARNING", "TestBeans$Bean", "queue in", "127.0.0.1:1", "every 5 ms");
+        assertThat(log.get(1)).contains("SEVERE", "maxReconnectAttempts=4");
+        assertThat(log).noneMatch(line -> line.contains("hidden"));
+    }
+
+    @Test
+    void aLookupThatFindsNothingIsRetriedAndNeverAQueueOfThatName() throws Exception {
+        send("in", 1);
+        LarchActivationSpec spec = queue("in");
+        spec.setDestinationLookup("jms/in");
+        assertThat(logOf(spec)).allMatch(line -> line.contains("cannot listen to destinationLookup=jms/in"));
+    }
+
+    @Test
+    void aBeanLogsInWithItsOwnUser() throws Exception {
+        broker.close();
+        broker = EmbeddedLarchMQ.builder().user("ann", "secret").start();
+        LarchActivationSpec spec = queue("in");
+        spec.setUrl(broker.uri());
+        spec.setUser("ann");
+        spec.setPassword("secret");
+        TestBeans beans = new TestBeans(true, this::process);
+        adapter.endpointActivation(beans, spec);
+        try (JMSContext context = broker.connectionFactory().createContext("ann", "secret")) {
+            context.createProducer().send(context.createQueue("in"), "m0");
+        }
+        assertThat(take(1)).containsExactly("m0");
     }
 
     @Test

@@ -11,6 +11,8 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -19,10 +21,14 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.resource.spi.LocalTransaction;
 import jakarta.resource.spi.ManagedConnection;
+import jakarta.resource.spi.security.PasswordCredential;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
+import javax.security.auth.Subject;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -293,10 +299,62 @@ class OutboundTest {
                 assertThat(connection.getMetaData()).isNotNull();
             }
             assertThatThrownBy(() -> factory.createConnection("ann", "wrong"))
-                    .isInstanceOf(JMSException.class)
+                    .isInstanceOf(JMSSecurityException.class)
                     .hasMessageContaining(guarded.uri());
+            assertThatThrownBy(() -> factory.createContext("ann", "wrong"))
+                    .isInstanceOf(JMSSecurityRuntimeException.class);
             pool.close();
             pool.free.clear();
         }
+    }
+
+    @Test
+    void credentialsOfTheServerGoBeforeThoseOfTheFactory() throws Exception {
+        try (EmbeddedLarchMQ guarded =
+                EmbeddedLarchMQ.builder().user("ann", "secret").start()) {
+            managed.setUrl(guarded.uri());
+            managed.setUserName("nobody");
+            PasswordCredential ann = new PasswordCredential("ann", "secret".toCharArray());
+            ann.setManagedConnectionFactory(managed);
+            ManagedConnection made =
+                    managed.createManagedConnection(new Subject(true, Set.of(), Set.of(), Set.of(ann)), null);
+            assertThat(made.getMetaData().getUserName()).isEqualTo("ann");
+            assertThat(managed.matchManagedConnections(Set.of(made), null, null))
+                    .isNull();
+            made.destroy();
+        }
+    }
+
+    @Test
+    void aPasswordInTheUrlIsNotShown() {
+        managed.setUrl("tcp://127.0.0.1:1?user=ann&password=hidden");
+        assertThatThrownBy(factory::createConnection)
+                .hasMessageContaining("127.0.0.1:1")
+                .hasMessageNotContaining("hidden");
+        assertThat(factory.toString()).doesNotContain("hidden");
+    }
+
+    @Test
+    void aTransactionThatTimedOutDoesNotReachTheNextUser() throws Exception {
+        transactions.begin();
+        send("late");
+        Transaction late = transactions.suspend();
+        FutureTask<Void> reaper = new FutureTask<>(() -> {
+            late.rollback();
+            return null;
+        });
+        new Thread(reaper).start();
+        reaper.get();
+        send("next");
+        assertThat(pool.made).isOne();
+        assertThat(received()).isEqualTo("next");
+    }
+
+    @Test
+    void theConnectionsOfOneAdapterShareABranch() throws Exception {
+        ManagedConnection one = managed.createManagedConnection(null, null);
+        ManagedConnection other = managed.createManagedConnection(null, null);
+        pool.free.addAll(List.of(one, other));
+        assertThat(one.getXAResource().isSameRM(other.getXAResource())).isTrue();
     }
 }

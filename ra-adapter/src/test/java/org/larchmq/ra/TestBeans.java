@@ -5,6 +5,7 @@ import jakarta.jms.MessageListener;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import jakarta.transaction.Status;
 import jakarta.transaction.TransactionManager;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,6 +14,10 @@ import javax.transaction.xa.XAResource;
 /** A message-driven bean in a server: each call is a transaction, which the server rolls back if the bean throws. */
 final class TestBeans implements MessageEndpointFactory {
     final AtomicInteger released = new AtomicInteger();
+
+    /** So many deliveries begin a transaction without enlisting the resource. */
+    final AtomicInteger unenlisted = new AtomicInteger();
+
     private final boolean isTransacted;
     private final Bean bean;
 
@@ -65,7 +70,8 @@ final class TestBeans implements MessageEndpointFactory {
             if (!isTransacted) return;
             try {
                 transactions.begin();
-                transactions.getTransaction().enlistResource(resource);
+                if (unenlisted.getAndDecrement() <= 0)
+                    transactions.getTransaction().enlistResource(resource);
             } catch (Exception e) {
                 throw new ResourceException(e);
             }
@@ -86,7 +92,7 @@ final class TestBeans implements MessageEndpointFactory {
         public void afterDelivery() throws ResourceException {
             if (!isTransacted) return;
             try {
-                if (hasFailed) transactions.rollback();
+                if (hasFailed || transactions.getStatus() == Status.STATUS_MARKED_ROLLBACK) transactions.rollback();
                 else transactions.commit();
             } catch (Exception e) {
                 throw new ResourceException(e);

@@ -23,4 +23,10 @@ public interface LendingConsumer extends ConnectionConsumer {
      * @return false when no message is here, or the consumer is closed
      */
     boolean lendNext(Session to) throws JMSException;
+
+    /**
+     * Gives back what a session was lent and has not settled, with what {@code LarchMessages.onReturn} has said about it. Call it
+     * from the session's listener, and only when its transaction can no longer commit: the message leaves that transaction.
+     */
+    void takeBack(Session from) throws JMSException;
 }

@@ -1,12 +1,13 @@
 package org.larchmq.ra.inbound;
 
+import jakarta.jms.JMSException;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import jakarta.resource.spi.work.Work;
-import jakarta.resource.spi.work.WorkManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Timer;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.jms.spi.BackOff;
@@ -18,7 +19,7 @@ import org.larchmq.jms.spi.BackOff;
  * | state      | threads of the server | next                                                              |
  * | connecting | one                   | connected; pausing, when that fails or the server has no thread   |
  * | pausing    | none                  | connecting                                                        |
- * | connected  | one per message       | connecting, when the connection is lost                           |
+ * | connected  | one per message       | pausing, when the connection is lost                              |
  * | over       | none                  | comes after each of them, by {@link #end}                         |
  * </pre>
  *
@@ -26,40 +27,39 @@ import org.larchmq.jms.spi.BackOff;
  */
 public final class EndpointActivation implements Work {
     private static final Logger LOG = System.getLogger(EndpointActivation.class.getName());
-    private static final int FIRST_PAUSE_MILLIS = 500, LONGEST_PAUSE_MILLIS = 30_000;
 
     private final MessageEndpointFactory endpoints;
     private final Subscription subscription;
     private final BrokerSource broker;
-    private final WorkManager threads;
-    private final Timer timer;
-    private final BackOff pauses = new BackOff(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, 2);
+    private final Reconnecting reconnecting;
+    private final Server server;
+    private final BackOff pauses;
+    private final Set<Class<?>> loggedCauses = new HashSet<>();
     private Listening listening;
     private boolean isConnecting = true;
-    private boolean outageIsLogged;
+    private long attempts;
     private boolean over;
 
-    /** @param timer ends pauses; it is used for nothing that takes time */
     public EndpointActivation(
             MessageEndpointFactory endpoints,
             Subscription subscription,
             BrokerSource broker,
-            WorkManager threads,
-            Timer timer) {
+            Reconnecting reconnecting,
+            Server server) {
         this.endpoints = endpoints;
         this.subscription = subscription;
         this.broker = broker;
-        this.threads = threads;
-        this.timer = timer;
+        this.reconnecting = reconnecting;
+        this.server = server;
+        pauses = new BackOff(reconnecting.initialDelayMillis(), reconnecting.maxDelayMillis(), 2);
     }
 
     /** Connects in a thread of the server, as soon as there is one. Returns at once. */
     public void begin() {
         try {
-            threads.scheduleWork(this);
+            server.threads().scheduleWork(this);
         } catch (ResourceException | RuntimeException e) {
-            logOutage("the server has no thread for it", e);
-            pause();
+            failed("the server has no thread for it", e);
         }
     }
 
@@ -85,13 +85,13 @@ public final class EndpointActivation implements Work {
             }
         };
         try {
-            timer.schedule(next, TimeUnit.NANOSECONDS.toMillis(pauses.nextNanos()));
+            server.timer().schedule(next, TimeUnit.NANOSECONDS.toMillis(pauses.nextNanos()));
         } catch (IllegalStateException e) {
             LOG.log(Level.DEBUG, "The resource adapter has been stopped", e);
         }
     }
 
-    /** Ends what is lost, and connects once. */
+    /** Ends a lost connection and pauses, or else connects once. */
     @Override
     public void run() {
         Listening lost;
@@ -100,14 +100,17 @@ public final class EndpointActivation implements Work {
             lost = listening;
         }
         if (lost != null) {
-            logOutage("the connection was lost", null);
             lost.close();
+            synchronized (this) {
+                listening = null;
+            }
+            failed("the connection was lost", null); // a broker that drops each connection must not be flooded
+            return;
         }
         try {
             connect();
         } catch (Exception | LinkageError e) { // from an application's JNDI, too
-            logOutage(e.getMessage(), e);
-            pause();
+            failed(e.getMessage(), e);
         }
     }
 
@@ -117,7 +120,7 @@ public final class EndpointActivation implements Work {
     }
 
     private void connect() throws Exception {
-        Listening made = Listening.open(endpoints, subscription, broker.factory(), threads, this::mayBeLost);
+        Listening made = Listening.open(endpoints, subscription, broker.factory(), server, this::mayBeLost);
         boolean isInUse = false;
         try {
             synchronized (this) {
@@ -126,13 +129,14 @@ public final class EndpointActivation implements Work {
                 listening = made;
                 isConnecting = false;
                 isInUse = true;
+                loggedCauses.clear();
+                attempts = 0;
+                pauses.reset();
             }
         } finally {
             if (!isInUse) made.close();
         }
-        LOG.log(Level.INFO, "{0} listens to {1}", bean(), subscription);
-        outageIsLogged = false;
-        pauses.reset();
+        LOG.log(Level.INFO, "{0} listens to {1}", nameOf(endpoints), subscription);
         mayBeLost(); // meanwhile
     }
 
@@ -146,19 +150,29 @@ public final class EndpointActivation implements Work {
     }
 
     /** Returns the name of the bean's class; of some servers only a name that they have made. */
-    private String bean() {
+    public static String nameOf(MessageEndpointFactory endpoints) {
         Class<?> type = endpoints.getEndpointClass();
         return type == null ? endpoints.getActivationName() : type.getName();
     }
 
-    private void logOutage(String why, Throwable cause) {
-        Level level = outageIsLogged ? Level.DEBUG : Level.WARNING;
-        outageIsLogged = true;
+    /** Tries again later. Warns once per outage, and again when the kind of cause changes, as to a refused login. */
+    private synchronized void failed(String why, Throwable cause) {
+        if (over) return;
+        String what =
+                "The message-driven bean " + nameOf(endpoints) + " cannot listen to " + subscription + " at " + broker;
+        if (attempts++ == reconnecting.maxAttempts()) {
+            LOG.log(
+                    Level.ERROR,
+                    what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
+                            + "); deploy its application again when this is resolved: " + why,
+                    cause);
+            return;
+        }
+        boolean isNew = loggedCauses.add(cause == null ? JMSException.class : cause.getClass());
         LOG.log(
-                level,
-                "The message-driven bean " + bean() + " cannot listen to " + subscription
-                        + " at " + broker + " now, and tries again until it can, at least every "
-                        + TimeUnit.MILLISECONDS.toSeconds(LONGEST_PAUSE_MILLIS) + " s: " + why,
+                isNew ? Level.WARNING : Level.DEBUG,
+                what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: " + why,
                 cause);
+        pause();
     }
 }

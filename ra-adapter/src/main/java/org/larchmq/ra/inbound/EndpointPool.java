@@ -6,7 +6,6 @@ import jakarta.jms.ServerSessionPool;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.resource.spi.work.WorkManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ final class EndpointPool implements ServerSessionPool {
     private EndpointPool() {}
 
     static EndpointPool of(
-            MessageEndpointFactory endpoints, Subscription subscription, XAConnection connection, WorkManager threads)
+            MessageEndpointFactory endpoints, Subscription subscription, XAConnection connection, Server server)
             throws JMSException, NoSuchMethodException {
         EndpointPool pool = new EndpointPool();
         boolean isTransacted = endpoints.isDeliveryTransacted(EndpointSession.ON_MESSAGE);
@@ -35,10 +34,16 @@ final class EndpointPool implements ServerSessionPool {
             EndpointSession session;
             if (isTransacted) {
                 XASession xa = connection.createXASession();
-                session = new EndpointSession(pool, endpoints, xa, xa.getXAResource(), threads);
+                session = new EndpointSession(
+                        pool, endpoints, xa, xa.getXAResource(), subscription.redelivering(), server);
             } else {
                 session = new EndpointSession(
-                        pool, endpoints, connection.createSession(subscription.acknowledgeMode()), null, threads);
+                        pool,
+                        endpoints,
+                        connection.createSession(subscription.acknowledgeMode()),
+                        null,
+                        subscription.redelivering(),
+                        server);
             }
             session.listen();
             pool.all.add(session);
@@ -69,6 +74,15 @@ final class EndpointPool implements ServerSessionPool {
         } catch (JMSException e) {
             LOG.log(Level.DEBUG, "An endpoint goes back to the pool, because its connection is lost", e);
             return false;
+        }
+    }
+
+    /** Returns the message of a session to the broker, ahead of the rollback of its transaction. */
+    void takeMessageBack(EndpointSession from) {
+        try {
+            source.takeBack(from.getSession());
+        } catch (JMSException e) {
+            LOG.log(Level.DEBUG, "A message goes back with its lost connection", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.larchmq.ra.inbound;
 
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.jms.ServerSession;
@@ -10,7 +11,8 @@ import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import jakarta.resource.spi.work.Work;
 import jakarta.resource.spi.work.WorkException;
-import jakarta.resource.spi.work.WorkManager;
+import jakarta.transaction.Status;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -32,7 +34,8 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     private final MessageEndpointFactory endpoints;
     private final Session session;
     private final XAResource resource;
-    private final WorkManager threads;
+    private final Redelivering redelivering;
+    private final Server server;
     private MessageEndpoint endpoint;
 
     /** @param resource null without transactions */
@@ -41,12 +44,14 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
             MessageEndpointFactory endpoints,
             Session session,
             XAResource resource,
-            WorkManager threads) {
+            Redelivering redelivering,
+            Server server) {
         this.pool = pool;
         this.endpoints = endpoints;
         this.session = session;
         this.resource = resource;
-        this.threads = threads;
+        this.redelivering = redelivering;
+        this.server = server;
     }
 
     private static Method onMessageMethod() {
@@ -71,8 +76,8 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     @Override
     public void start() throws JMSException {
         try {
-            threads.scheduleWork(this);
-        } catch (WorkException e) {
+            server.threads().scheduleWork(this);
+        } catch (WorkException | RuntimeException e) {
             pool.giveBack(this);
             JMSException failed = new JMSException("the server has no thread for a message: " + e.getMessage());
             failed.initCause(e);
@@ -111,30 +116,47 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
         }
     }
 
+    /**
+     * Passes on what the bean or the server throws. If the message has become part of a transaction, that decides; if the
+     * server has failed before, the exception keeps the message from being acknowledged.
+     */
     @Override
     public void onMessage(Message message) {
         boolean isDone = false;
         try {
+            redelivering.applyTo(message);
             ((MessageListener) endpoint).onMessage(message);
             isDone = true;
-        } catch (RuntimeException | Error e) {
-            if (resource == null) throw e; // has the message delivered again
-            LOG.log(Level.DEBUG, "The server has rolled the message back that its bean failed with", e);
         } finally {
-            afterDelivery();
-            if (!isDone) discard();
+            try {
+                // a rollback would give it back too, but without what was said about its next attempt
+                if (resource != null && willRollBack(isDone)) pool.takeMessageBack(this);
+            } finally {
+                afterDelivery(isDone);
+            }
         }
     }
 
-    /** The transaction's end decides what becomes of the message, not this call. */
-    private void afterDelivery() {
+    private boolean willRollBack(boolean isDone) {
+        TransactionSynchronizationRegistry transaction = server.transactions();
+        if (transaction == null) return false;
+        if (!isDone && redelivering.isSet() && transaction.getTransactionStatus() == Status.STATUS_ACTIVE) {
+            transaction.setRollbackOnly(); // a server may look at the exception only in afterDelivery
+        }
+        return transaction.getTransactionStatus() == Status.STATUS_MARKED_ROLLBACK;
+    }
+
+    private void afterDelivery(boolean isDone) {
+        boolean isReusable = false;
         try {
             endpoint.afterDelivery();
+            isReusable = isDone;
         } catch (ResourceException e) {
-            LOG.log(
-                    Level.WARNING,
-                    endpoints.getActivationName() + ": the transaction of a message did not end well",
-                    e);
+            String text = "the server could not complete a delivery to " + EndpointActivation.nameOf(endpoints);
+            if (isDone) throw new JMSRuntimeException(text + ": " + e.getMessage(), e.getErrorCode(), e);
+            LOG.log(Level.DEBUG, text, e); // the bean's exception says more
+        } finally {
+            if (!isReusable) discard();
         }
     }
 

@@ -5,7 +5,6 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.resource.spi.work.WorkManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import javax.naming.NamingException;
@@ -35,17 +34,18 @@ final class Listening {
             MessageEndpointFactory endpoints,
             Subscription subscription,
             LarchXAConnectionFactory broker,
-            WorkManager threads,
+            Server server,
             Runnable failed)
             throws JMSException, NamingException, NoSuchMethodException {
         Destination from = subscription.destination();
-        broker.setPrefetch(2 * subscription.sessions());
+        broker.setPrefetch(2 * subscription.sessions() * subscription.maxMessages());
+        broker.setStartupMaxReconnectAttempts(0); // the activation tries again, without holding a thread of the server
         if (subscription.clientId() != null) broker.setClientId(subscription.clientId());
         Listening made = new Listening(broker.createXAConnection());
         boolean isComplete = false;
         try {
             made.connection.setExceptionListener(e -> failed.run());
-            made.pool = EndpointPool.of(endpoints, subscription, made.connection, threads);
+            made.pool = EndpointPool.of(endpoints, subscription, made.connection, server);
             made.consumer = subscription.open(made.connection, from, made.pool);
             made.pool.processFor(LendingConsumer.of(made.consumer));
             isComplete = true;

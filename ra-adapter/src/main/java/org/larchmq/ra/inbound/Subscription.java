@@ -23,6 +23,8 @@ import org.larchmq.jms.destination.LarchTopic;
  * @param clientId        null for a subscription that several servers share
  * @param acknowledgeMode of a bean without transactions
  * @param sessions        how many instances work at the same time
+ * @param maxMessages     how many an instance is lent at once
+ * @param redelivering    what becomes of a message that the bean fails with
  */
 public record Subscription(
         String lookup,
@@ -33,9 +35,9 @@ public record Subscription(
         boolean isDurable,
         String clientId,
         int acknowledgeMode,
-        int sessions) {
-    /** Lent at once, so that a slow instance does not sit on messages that another one could process. */
-    private static final int MESSAGES_AT_ONCE = 1;
+        int sessions,
+        int maxMessages,
+        Redelivering redelivering) {
 
     /** @throws NamingException when there is nothing of this name, or something else than a destination of LarchMQ */
     Destination destination() throws NamingException {
@@ -51,15 +53,14 @@ public record Subscription(
             throw new JMSException("subscriptionDurability=Durable needs a topic, and " + from + " is none");
         }
         if (subscriptionName == null || !(from instanceof Topic topic)) {
-            return connection.createConnectionConsumer(from, selector, pool, MESSAGES_AT_ONCE);
+            return connection.createConnectionConsumer(from, selector, pool, maxMessages);
         }
         if (!isDurable) {
-            return connection.createSharedConnectionConsumer(topic, subscriptionName, selector, pool, MESSAGES_AT_ONCE);
+            return connection.createSharedConnectionConsumer(topic, subscriptionName, selector, pool, maxMessages);
         }
         return clientId == null
-                ? connection.createSharedDurableConnectionConsumer(
-                        topic, subscriptionName, selector, pool, MESSAGES_AT_ONCE)
-                : connection.createDurableConnectionConsumer(topic, subscriptionName, selector, pool, MESSAGES_AT_ONCE);
+                ? connection.createSharedDurableConnectionConsumer(topic, subscriptionName, selector, pool, maxMessages)
+                : connection.createDurableConnectionConsumer(topic, subscriptionName, selector, pool, maxMessages);
     }
 
     @Override

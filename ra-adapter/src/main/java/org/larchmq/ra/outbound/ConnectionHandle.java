@@ -101,14 +101,16 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     /** Gives the connection back to the pool. */
     @Override
     public void close() throws JMSException {
-        LarchManagedConnection now;
-        synchronized (this) {
-            now = managed;
-            if (now == null) return;
-            if (session != null) session.close();
-            managed = null;
+        LarchManagedConnection now = null;
+        try {
+            synchronized (this) {
+                now = managed;
+                managed = null;
+                if (now != null && session != null) session.close();
+            }
+        } finally {
+            if (now != null) now.closed(this); // or else the pool would never get the connection back
         }
-        now.closed(this);
     }
 
     @Override

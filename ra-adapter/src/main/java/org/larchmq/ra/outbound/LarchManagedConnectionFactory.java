@@ -103,7 +103,8 @@ public class LarchManagedConnectionFactory
     }
 
     private LarchXAConnectionFactory factory(Login as) {
-        LarchXAConnectionFactory factory = as.factory();
+        LarchXAConnectionFactory factory =
+                as.factory(adapter == null ? new LarchXAConnectionFactory() : adapter.family());
         if (clientId != null) factory.setClientId(clientId);
         return factory;
     }
@@ -115,7 +116,7 @@ public class LarchManagedConnectionFactory
         try {
             return LarchManagedConnection.over(as, factory(as).createXAConnection());
         } catch (JMSException | IllegalArgumentException e) {
-            throw new ResourceException("there is no connection to " + as.url() + ": " + e.getMessage(), e);
+            throw new ResourceException("there is no connection to " + as.address() + ": " + e.getMessage(), e);
         }
     }
 

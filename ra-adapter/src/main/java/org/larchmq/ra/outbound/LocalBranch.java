@@ -67,7 +67,11 @@ final class LocalBranch implements LocalTransaction {
     @Override
     public void rollback() throws ResourceException {
         run("roll back", take(), xid -> {
-            resource.end(xid, XAResource.TMFAIL);
+            try {
+                resource.end(xid, XAResource.TMFAIL);
+            } catch (XAException e) { // a branch that the broker has rolled back is remembered until this rollback
+                if (e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) throw e;
+            }
             resource.rollback(xid);
         });
     }

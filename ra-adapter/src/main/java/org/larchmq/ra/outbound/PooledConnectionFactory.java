@@ -6,6 +6,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityException;
+import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.QueueConnection;
 import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.TopicConnection;
@@ -29,6 +30,7 @@ public final class PooledConnectionFactory
                 Referenceable,
                 Serializable {
     private static final long serialVersionUID = 1;
+    private static final int MAX_CAUSES = 10;
 
     private final LarchManagedConnectionFactory managed;
     private final ConnectionManager pool;
@@ -43,14 +45,25 @@ public final class PooledConnectionFactory
         try {
             return (ConnectionHandle) pool.allocateConnection(managed, as);
         } catch (ResourceException e) {
-            String reason = "the server gives no connection: " + e.getMessage();
-            JMSException failed = e instanceof SecurityException
-                    ? new JMSSecurityException(reason, e.getErrorCode())
-                    : new JMSException(reason, e.getErrorCode());
+            JMSException failed = translate(e);
             failed.initCause(e);
             failed.setLinkedException(e);
             throw failed;
         }
+    }
+
+    /** Finds the broker's refusal, which servers wrap in exceptions of their own. */
+    private static JMSException translate(ResourceException e) {
+        String what = "the server gives no connection: ";
+        Throwable cause = e;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            if (cause instanceof JMSSecurityException refusal) {
+                return new JMSSecurityException(what + e.getMessage(), refusal.getErrorCode());
+            }
+        }
+        return e instanceof SecurityException
+                ? new JMSSecurityException(what + e.getMessage(), e.getErrorCode())
+                : new JMSException(what + e.getMessage(), e.getErrorCode());
     }
 
     @Override
@@ -92,6 +105,8 @@ public final class PooledConnectionFactory
                 connection.close();
                 throw e;
             }
+        } catch (JMSSecurityException e) {
+            throw new JMSSecurityRuntimeException(e.getMessage(), e.getErrorCode(), e);
         } catch (JMSException e) {
             throw new JMSRuntimeException(e.getMessage(), e.getErrorCode(), e);
         }

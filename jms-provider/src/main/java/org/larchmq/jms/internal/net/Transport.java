@@ -243,6 +243,11 @@ public final class Transport {
             this.mustBeAnswered = mustBeAnswered;
         }
 
+        /** Whether {@link #await} would return or throw at once. */
+        public boolean isAnswered() {
+            return request.isComplete();
+        }
+
         /** Waits for the answer. If none comes in time, the connection may end; see {@link RequestRules}. */
         public Frames.Reply await(int timeoutMillis) throws JMSException {
             if (!request.await(readTurn, TimeUnit.MILLISECONDS.toNanos(timeoutMillis))) {

@@ -123,6 +123,11 @@ final class LarchConnectionConsumer implements LendingConsumer {
         return closed.getCount() > 0 && lend(coreOf(to));
     }
 
+    @Override
+    public void takeBack(Session from) throws JMSException {
+        coreOf(from).parts().redelivery().returnAll();
+    }
+
     /** Gives back what a session was lent whose {@code run()} will not be called. That does not count as an attempt. */
     private void giveBackLent(SessionCore target) throws JMSException {
         ConsumerInbox borrowed = target.parts().lent().of(consumer);

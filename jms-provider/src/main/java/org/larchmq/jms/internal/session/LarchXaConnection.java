@@ -10,6 +10,7 @@ import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.receive.AckMode;
 import org.larchmq.jms.internal.time.Clock;
+import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.jms.internal.transaction.BranchStore;
 import org.larchmq.jms.internal.transaction.SessionXaResource;
 import org.larchmq.jms.internal.transaction.XaBranches;
@@ -23,25 +24,27 @@ public final class LarchXaConnection extends LarchConnection implements XAQueueC
     private final XaBranches branches = new XaBranches();
     private final LarchUri anonymous;
     private final Dialer elsewhere;
+    private final Associations associations;
 
-    private LarchXaConnection(LarchUri uri, ConnectionLife life) {
+    private LarchXaConnection(LarchUri uri, ConnectionLife life, Associations associations) {
         super(uri, life);
+        this.associations = associations;
         anonymous = uri.withOptions(uri.options().with(Option.CLIENT_ID, ""));
         elsewhere = new Dialer(anonymous, false, core().clock());
         life.endTransportWith(branches::whenNone);
     }
 
     /** @throws JMSException when there is no broker or it refuses the login */
-    public static LarchXaConnection open(LarchUri uri) throws JMSException {
+    public static LarchXaConnection open(LarchUri uri, Associations associations) throws JMSException {
         ConnectionLife life = new ConnectionLife(uri, false, Clock.SYSTEM);
         life.begin();
-        return new LarchXaConnection(uri, life);
+        return new LarchXaConnection(uri, life, associations);
     }
 
     @Override
     public LarchXaSession createXASession() throws JMSException {
         SessionCore session = life().openSession(AckMode.of(LarchXaSession.AUTO_ACKNOWLEDGE, core().options()), true);
-        BranchStore store = new BranchStore(session.transport(), anonymous, elsewhere);
+        BranchStore store = new BranchStore(session.transport(), anonymous, elsewhere, associations);
         SessionXaResource resource =
                 new SessionXaResource(session, session.parts().branchWork(), branches, store, core().clock());
         return new LarchXaSession(session, this, resource);

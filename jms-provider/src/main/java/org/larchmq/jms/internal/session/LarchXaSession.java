@@ -23,7 +23,6 @@ public final class LarchXaSession extends LarchSession implements XAQueueSession
         this.resource = resource;
         core.beforeEnd(
                 resource::sessionEnds); // what was done for a branch belongs to it, whatever becomes of the session
-        core.onClose(resource::sessionClosed);
     }
 
     @Override

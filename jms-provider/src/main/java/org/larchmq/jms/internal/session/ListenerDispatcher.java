@@ -106,15 +106,24 @@ final class ListenerDispatcher {
         Delivered delivered = consumer.current();
         MessageListener listener = consumer.listener();
         if (session.isExpired(delivered)) return; // counts as consumed
-        if (listener instanceof EndpointListener endpoint && !isPrepared(endpoint, consumer)) return;
-        LarchMessage message = null;
-        try {
+        LarchMessage message;
+        try { // first: once an endpoint has begun its transaction, only onMessage ends it
             message = session.decode(consumer, delivered);
+        } catch (RuntimeException | Error e) {
+            listenerFailed(consumer, null, e);
+            return;
+        }
+        if (listener instanceof EndpointListener endpoint && !isPrepared(endpoint, consumer)) return;
+        try {
             listener.onMessage(message);
         } catch (Throwable e) { // anything that an application throws
-            failures.warn("The message listener of " + consumer.destination() + " failed with " + message, e);
-            session.listenerFailed(consumer, e);
+            listenerFailed(consumer, message, e);
         }
+    }
+
+    private void listenerFailed(ConsumerInbox consumer, LarchMessage message, Throwable e) throws JMSException {
+        failures.warn("The message listener of " + consumer.destination() + " failed with " + message, e);
+        session.listenerFailed(consumer, e);
     }
 
     /** Asks the endpoint to prepare for the message. If it cannot, gives back what the session was lent, and pauses. */

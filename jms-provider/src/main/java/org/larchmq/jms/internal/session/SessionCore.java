@@ -115,9 +115,7 @@ final class SessionCore implements BranchSession {
                 Delivery.of(delivered.redelivered(), delivered.deliveryCount(), delivered.trail()));
     }
 
-    /**
-     * Acknowledges what the session has received, if its mode is CLIENT_ACKNOWLEDGE. Has no effect in the other modes.
-     */
+    /** Acknowledges what the session has received, if its mode is CLIENT_ACKNOWLEDGE; otherwise does nothing. */
     void acknowledge() throws JMSException {
         checkOpen();
         if (!(parts.mode() instanceof AckMode.ByApplication)) return;
@@ -235,6 +233,7 @@ final class SessionCore implements BranchSession {
                 .step(this::awaitCompletions)
                 .step(beforeEnd::run)
                 .step(parts.consumers()::closeAll)
+                .step(() -> parts.inbox().setAbandoned(false))
                 .step(() -> parts.browsers().closeOpen(connection.closeTime()))
                 .step(() -> parts.lent().setListener(null))
                 .step(() -> dispatcher.rest(options.closeTimeoutMillis()))

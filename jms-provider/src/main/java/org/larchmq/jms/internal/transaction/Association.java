@@ -103,11 +103,6 @@ final class Association {
         return end != null;
     }
 
-    /** Makes sure that the broker gets what it was told. */
-    void flush() {
-        on.outbound().flush();
-    }
-
     /**
      * Tells the broker of the start, and waits until it has answered everything that it was told.
      *
@@ -115,7 +110,7 @@ final class Association {
      */
     synchronized Frames.Reply confirm() throws JMSException {
         tellStart();
-        flush();
+        if (!(end == null ? start : end).isAnswered()) on.outbound().flush();
         Frames.Reply last = end == null ? null : await(end); // first: the answer to the start is here then, too
         Frames.Reply first = await(start);
         if (!XaErrors.isOk(first)) {

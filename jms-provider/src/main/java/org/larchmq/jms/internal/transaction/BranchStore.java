@@ -22,8 +22,10 @@ public final class BranchStore {
     private final Transport transport;
     private final LarchUri uri;
     private final XaElsewhere elsewhere;
+    private final Associations associations;
 
-    public BranchStore(Transport transport, LarchUri uri, Dialer dialer) {
+    public BranchStore(Transport transport, LarchUri uri, Dialer dialer, Associations associations) {
+        this.associations = associations;
         this.transport = transport;
         this.uri = uri;
         elsewhere = new XaElsewhere(uri, dialer);
@@ -31,6 +33,10 @@ public final class BranchStore {
 
     Transport transport() {
         return transport;
+    }
+
+    Associations associations() {
+        return associations;
     }
 
     Associations.Place place(BranchId branch) {

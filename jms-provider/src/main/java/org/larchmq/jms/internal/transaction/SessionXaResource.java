@@ -27,6 +27,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
     private final BranchWork work;
     private final XaBranches branches;
     private final BranchStore store;
+    private final Associations associations;
     private final UnansweredWork unanswered;
     private final Clock clock;
     private final Map<BranchId, Association> suspended = new HashMap<>();
@@ -44,6 +45,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         this.branches = branches;
         this.store = store;
         this.clock = clock;
+        associations = store.associations();
         unanswered = new UnansweredWork(session, work, branches, store);
     }
 
@@ -66,19 +68,18 @@ public final class SessionXaResource implements XAResource, StoreUser {
             work.begin(next);
             return null;
         }));
-        Associations.add(next);
         current = next;
         last = branch;
         workingThread = Thread.currentThread().getId();
         handedOver = false;
     }
 
-    /** The broker is asked at once only if the branch is known here, so that it may refuse. */
+    /** Asks the broker at once only when it is likely to refuse. */
     private Association associate(BranchId branch, boolean joins) throws XAException {
         store.checkAlive();
         attempt(unanswered::settle);
-        Frames.Reply refusal = Associations.confirm(store.place(branch), null);
-        boolean isKnownHere = Associations.areFor(store.place(branch), null);
+        Associations.Place place = store.place(branch);
+        Frames.Reply refusal = associations.confirm(place, null);
         if (joins) refuse(refusal);
         int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, timeoutSeconds * 1000L);
         long stagingId = attempt(() -> session.exclusively(work::nextId));
@@ -87,10 +88,13 @@ public final class SessionXaResource implements XAResource, StoreUser {
                 store.transport(),
                 clock,
                 store.answerMillis());
-        boolean mayBeRefused = joins ? !isKnownHere : isKnownHere || branches.contains(branch);
-        if (mayBeRefused) refuse(attempt(made::confirm));
-        // the resource that has begun a branch ends it, and keeps its own connection open for that
-        if (!joins) branches.add(branch, store.transport());
+        if (joins) {
+            if (!associations.join(made)) refuse(attempt(made::confirm));
+            return made;
+        }
+        if (associations.contains(place) || branches.contains(branch)) refuse(attempt(made::confirm));
+        branches.add(branch, store.transport()); // keeps this connection open until the branch is prepared
+        associations.begin(made, branches);
         return made;
     }
 
@@ -135,21 +139,14 @@ public final class SessionXaResource implements XAResource, StoreUser {
         int how = flags == TMFAIL || isLate ? XaFrames.FAIL : flags == TMSUSPEND ? XaFrames.SUSPEND : 0;
         boolean hasWork = isCurrent && !handedOver;
         if (hasWork) session.awaitCompletions();
-        Associations.awaitEnded(ending.place(), ending);
+        if (ending.joins()) associations.awaitEnded(ending.place());
         attempt(() -> {
             unanswered.end(ending, hasWork, how);
             return null;
         });
-        if (how == 0 && isAskedForLater(ending)) return;
+        if (how == 0 && !ending.joins()) return; // the request that ends the branch looks at the answer
         refuse(attempt(unanswered::settle));
         if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "the time of branch " + branch + " is over");
-    }
-
-    /** Whether the request that ends the branch looks at the answer to the end of this work. */
-    private static boolean isAskedForLater(Association ending) {
-        if (!ending.joins()) return true;
-        ending.flush(); // that request goes over another connection
-        return Associations.areFor(ending.place(), ending);
     }
 
     private boolean isCurrent(BranchId branch) {
@@ -178,12 +175,6 @@ public final class SessionXaResource implements XAResource, StoreUser {
         unanswered.settle();
     }
 
-    /** Forgets what is of no use to others now that the session is closed. */
-    public synchronized void sessionClosed() {
-        unanswered.forget();
-        if (current != null) Associations.remove(current);
-    }
-
     // Ends.
 
     @Override
@@ -203,19 +194,18 @@ public final class SessionXaResource implements XAResource, StoreUser {
     private Frames.Reply endUnprepared(BranchId branch, FrameType how, int flags) throws XAException {
         checkNotAssociated(branch);
         boolean isOwn = branches.contains(branch);
-        if (!isOwn) settleJoined(branch);
-        Frames.Reply refusal = Associations.confirm(store.place(branch), unanswered.with(branch));
+        Frames.Reply refusal = associations.confirm(store.place(branch), unanswered.with(branch));
         if (refusal != null) {
             rollback(branch);
             throw XaErrors.rolledBack(refusal);
         }
         String lost = branches.whyLost(branch);
         if (lost != null) {
-            branches.remove(branch);
+            forgetUnprepared(branch);
             throw XaErrors.of(XAException.XA_RBCOMMFAIL, "branch " + branch + " is rolled back: " + lost);
         }
         Frames.Reply reply = store.ask(BranchRequests.of(how, branch, isOwn ? flags | XaFrames.OWN : flags));
-        if (reply.code() != ErrorCode.XA_PROTOCOL) branches.remove(branch);
+        if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
         boolean isAnswered =
                 unanswered.with(branch) != null && store.transport().end() == null;
         refusal = isAnswered ? attempt(unanswered::settle) : null;
@@ -226,31 +216,28 @@ public final class SessionXaResource implements XAResource, StoreUser {
         return BranchRequests.expectOk(reply);
     }
 
-    /** Waits for the answer to this session's work for the branch of another connection. */
-    private void settleJoined(BranchId branch) throws XAException {
-        Frames.Reply refusal = unanswered.with(branch) == null ? null : attempt(unanswered::settle);
-        if (refusal == null) return;
-        rollback(branch);
-        throw XaErrors.rolledBack(refusal);
+    private void forgetUnprepared(BranchId branch) {
+        associations.forget(store.place(branch));
+        branches.remove(branch);
     }
 
     @Override
     public void rollback(Xid xid) throws XAException {
         BranchId branch = BranchRequests.idOf(xid);
         checkNotAssociated(branch);
+        rollback(branch);
+    }
+
+    private void rollback(BranchId branch) throws XAException {
         try {
             if (unanswered.with(branch) != null) unanswered.settle();
         } catch (JMSException e) {
             // the branch is lost with the connection
         }
-        Associations.confirm(store.place(branch), null);
-        rollback(branch);
-    }
-
-    private void rollback(BranchId branch) throws XAException {
+        associations.confirm(store.place(branch), null);
         boolean isOwn = branches.contains(branch);
         if (branches.whyLost(branch) != null) {
-            branches.remove(branch);
+            forgetUnprepared(branch);
             return; // the broker has rolled it back with the connection, or never begun it
         }
         synchronized (this) {
@@ -258,7 +245,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         }
         Request request = BranchRequests.of(FrameType.XA_ROLLBACK, branch);
         Frames.Reply reply = rollBack(request);
-        if (reply.code() != ErrorCode.XA_PROTOCOL) branches.remove(branch);
+        if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
         if (isOwn && reply.code() == ErrorCode.XA_UNKNOWN) return;
         if (reply.code() == ErrorCode.XA_UNKNOWN) reply = store.askOthers(request, reply);
         BranchRequests.expectOk(reply);
@@ -304,9 +291,13 @@ public final class SessionXaResource implements XAResource, StoreUser {
 
     // Information.
 
-    /** Whether the other resource is for the same store and user, so that either can commit the other's branches. */
+    /**
+     * Whether the other resource is for the same store and user, so that either can commit the other's branches. A session
+     * of an unrelated factory cannot see what this one has not told the broker yet, and so needs a branch of its own.
+     */
     @Override
     public boolean isSameRM(XAResource other) {
+        if (other instanceof SessionXaResource that && that.associations != associations) return false;
         return StoreUser.isSame(this, other);
     }
 

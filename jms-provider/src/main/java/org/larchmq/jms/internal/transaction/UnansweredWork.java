@@ -29,15 +29,10 @@ final class UnansweredWork {
      * @param hasWork whether the session has done something for it that is not handed over yet
      */
     synchronized void end(Association ending, boolean hasWork, int how) throws JMSException {
-        boolean isTold = false;
-        try {
-            if (hasWork) handedOver = session.exclusively(() -> work.handOver(how));
-            else ending.tellEnd(BranchRequests.end(ending.branch(), how)::encode);
-            association = ending;
-            isTold = true;
-        } finally {
-            if (!isTold) Associations.remove(ending);
-        }
+
+        if (hasWork) handedOver = session.exclusively(() -> work.handOver(how));
+        else ending.tellEnd(BranchRequests.end(ending.branch(), how)::encode);
+        association = ending;
     }
 
     /** The association whose answer is missing, if it is with this branch; otherwise null. */
@@ -57,13 +52,13 @@ final class UnansweredWork {
         association = null;
         try {
             Frames.Reply refusal = done.confirm();
+            if (done.joins() && !done.isRefused()) store.associations().answered(done);
             if (handedOver != null) refusal = work.answered(handedOver, refusal);
             if (done.isRefused()) notBegun(done, refusal);
             if (refusal != null) giveBackQuietly();
             return refusal;
         } finally {
             handedOver = null;
-            Associations.remove(done);
         }
     }
 
@@ -83,11 +78,5 @@ final class UnansweredWork {
         } catch (JMSException e) {
             store.transport().fail(e); // the broker then takes the messages back by itself
         }
-    }
-
-    /** Forgets the work, because the session is closed and its connection may be lost. */
-    synchronized void forget() {
-        if (association != null) Associations.remove(association);
-        association = null;
     }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.jms.internal.options.LarchUri;
+import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
@@ -48,7 +49,7 @@ class BranchExchangeTest {
     @BeforeEach
     void start() throws Exception {
         broker = new FakeBroker().start();
-        connection = LarchXaConnection.open(LarchUri.parse(broker.uri("&sendTimeout=5s")));
+        connection = LarchXaConnection.open(LarchUri.parse(broker.uri("&sendTimeout=5s")), new Associations());
         session = connection.createXASession();
         resource = session.getXAResource();
     }

@@ -12,13 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.jms.LarchXAConnectionFactory;
+import org.larchmq.jms.internal.options.LarchUri;
+import org.larchmq.jms.internal.session.LarchXaConnection;
 
 class AssociationsTest {
     private static final int MANY = 300;
 
     @TempDir
     Path data;
+
+    private final Associations associations = new Associations();
 
     private record Branch(int number) implements Xid {
         @Override
@@ -37,13 +40,13 @@ class AssociationsTest {
         }
     }
 
-    private static XAConnection connect(Broker broker) throws Exception {
-        return new LarchXAConnectionFactory("tcp://localhost:" + broker.port()).createXAConnection();
+    private XAConnection connect(Broker broker) throws Exception {
+        return LarchXaConnection.open(LarchUri.parse("tcp://localhost:" + broker.port()), associations);
     }
 
     @Test
     void connectionsThatWereLostAndNeverClosedLeaveNothing() throws Exception {
-        int before = Associations.size();
+
         BrokerSettings settings = BrokerSettings.defaults(data);
         try (Broker broker =
                 Broker.startInMemory(settings.with(settings.network().withPort(0)), 64 << 20)) {
@@ -52,7 +55,7 @@ class AssociationsTest {
                 lost.createXASession().getXAResource().start(new Branch(i), XAResource.TMNOFLAGS);
             }
         }
-        assertThat(Associations.size()).isGreaterThan(before);
+        assertThat(associations.size()).isEqualTo(MANY);
         try (Broker broker =
                         Broker.startInMemory(settings.with(settings.network().withPort(0)), 64 << 20);
                 XAConnection connection = connect(broker);
@@ -64,6 +67,6 @@ class AssociationsTest {
                 session.getXAResource().rollback(branch);
             }
         }
-        assertThat(Associations.size()).isLessThanOrEqualTo(before);
+        assertThat(associations.size()).isZero();
     }
 }
