@@ -15,10 +15,13 @@
   <properties>
     <arquillian.version>1.10.0.Final</arquillian.version>
     <h2.version>2.3.232</h2.version>
+    <artemis.version>2.40.0</artemis.version>
     <!-- -Dskip.wildfly=true leaves a server out -->
     <skip.wildfly>false</skip.wildfly>
     <skip.glassfish>false</skip.glassfish>
     <skip.openliberty>false</skip.openliberty>
+    <!-- only SpeedRun needs it -->
+    <skip.artemis>true</skip.artemis>
   </properties>
 
   <dependencies>
@@ -78,6 +81,25 @@
               <artifactItems><artifactItem><groupId>io.openliberty</groupId><artifactId>openliberty-runtime</artifactId><version>26.0.0.3</version><type>zip</type></artifactItem></artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <id>artemis</id><phase>pre-integration-test</phase><goals><goal>unpack</goal></goals>
+            <configuration>
+              <skip>${skip.artemis}</skip>
+              <artifactItems><artifactItem><groupId>org.apache.activemq</groupId><artifactId>apache-artemis</artifactId><version>${artemis.version}</version><classifier>bin</classifier><type>zip</type></artifactItem></artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>artemis-adapter</id><phase>pre-integration-test</phase><goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${skip.artemis}</skip>
+              <outputDirectory>${project.build.directory}/servers/artemis-adapter</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.activemq</groupId><artifactId>artemis-jakarta-ra</artifactId><version>${artemis.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.activemq</groupId><artifactId>artemis-jakarta-client</artifactId><version>${artemis.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.activemq</groupId><artifactId>artemis-jakarta-service-extensions</artifactId><version>${artemis.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -109,8 +131,6 @@
             <id>openliberty</id><phase>integration-test</phase><goals><goal>test</goal></goals>
             <configuration>
               <skip>${skip.openliberty}</skip>
-              <!-- its beans listen to destinations that are not in server.xml, which Open Liberty does not allow -->
-              <excludes><exclude>**/BeansIT.java</exclude></excludes>
               <reportNameSuffix>openliberty</reportNameSuffix>
               <systemPropertyVariables><server>openliberty</server></systemPropertyVariables>
             </configuration>

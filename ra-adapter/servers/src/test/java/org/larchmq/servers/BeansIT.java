@@ -1,12 +1,15 @@
 package org.larchmq.servers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import jakarta.transaction.UserTransaction;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,6 +27,7 @@ import org.larchmq.servers.beans.Definitions;
 import org.larchmq.servers.beans.Failing;
 import org.larchmq.servers.beans.FirstReader;
 import org.larchmq.servers.beans.Heard;
+import org.larchmq.servers.beans.Impatient;
 import org.larchmq.servers.beans.Mailer;
 import org.larchmq.servers.beans.Resources;
 import org.larchmq.servers.beans.SecondReader;
@@ -45,6 +49,7 @@ class BeansIT {
                 Mailer.class,
                 Heard.class,
                 Failing.class,
+                Impatient.class,
                 Selective.class,
                 FirstReader.class,
                 SecondReader.class);
@@ -60,6 +65,10 @@ class BeansIT {
 
     private static Resources server() {
         return bean(Resources.class);
+    }
+
+    private static UserTransaction transaction() throws NamingException {
+        return InitialContext.doLookup("java:comp/UserTransaction");
     }
 
     private static Heard heard() {
@@ -101,10 +110,10 @@ class BeansIT {
     @Test
     void aTransactionCommitsMessageAndRow() throws Exception {
         createTable("COMMITTED");
-        server().transaction().begin();
+        transaction().begin();
         sendAndInsert("COMMITTED");
         assertNull(receiveOutside("COMMITTED"), "a message was visible before the commit");
-        server().transaction().commit();
+        transaction().commit();
         assertEquals("sent", receive("COMMITTED", MILLIS));
         assertEquals(1, rows("COMMITTED"));
     }
@@ -121,21 +130,21 @@ class BeansIT {
     @Test
     void aRollbackTakesBackMessageAndRow() throws Exception {
         createTable("ROLLED_BACK");
-        server().transaction().begin();
+        transaction().begin();
         sendAndInsert("ROLLED_BACK");
-        server().transaction().rollback();
+        transaction().rollback();
         assertNull(receive("ROLLED_BACK", SOON_MILLIS));
         assertEquals(0, rows("ROLLED_BACK"));
     }
 
     @Test
     void anInjectedContextSendsWithTheTransaction() throws Exception {
-        server().transaction().begin();
+        transaction().begin();
         bean(Mailer.class).send("injected", "first");
-        server().transaction().rollback();
-        server().transaction().begin();
+        transaction().rollback();
+        transaction().begin();
         bean(Mailer.class).send("injected", "second");
-        server().transaction().commit();
+        transaction().commit();
         assertEquals("second", receive("injected", MILLIS));
     }
 
@@ -170,6 +179,30 @@ class BeansIT {
             assertEquals("hopeless " + attempt + " " + (attempt > 1), heard().next());
         }
         assertEquals("hopeless", receive("failing.DLQ", MILLIS));
+    }
+
+    @Test
+    void aBeanGivesAMessageUpAfterItsOwnNumberOfDeliveries() throws Exception {
+        send("impatient", "hopeless", "green");
+        try (JMSContext context = server().broker().createContext()) {
+            Message dead = context.createConsumer(context.createQueue("DLQ")).receive(MILLIS);
+            assertNotNull(dead);
+            assertEquals(
+                    "maxDeliveries=2 of the message-driven bean",
+                    dead.getStringProperty("JMS_LARCH_DEAD_LETTER_REASON"));
+        }
+    }
+
+    @Test
+    void anAdministeredFactoryStaysOutOfTheTransaction() throws Exception {
+        ConnectionFactory plain = InitialContext.doLookup("jms/plain");
+        transaction().begin();
+        try (JMSContext context = plain.createContext()) {
+            context.createProducer().send(context.createQueue("plain"), "sent");
+        } finally {
+            transaction().rollback();
+        }
+        assertEquals("sent", receive("plain", MILLIS));
     }
 
     @Test

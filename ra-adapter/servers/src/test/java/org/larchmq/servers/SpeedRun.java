@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,61 +18,80 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.servers.process.ArtemisProcess;
 import org.larchmq.servers.process.TestBed;
+import org.larchmq.servers.speed.Course;
+import org.larchmq.servers.speed.Lap;
 import org.larchmq.servers.speed.Runner;
+import org.larchmq.servers.speed.Start;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures message-driven beans in WildFly, beside those of the Artemis that WildFly has inside. No part of the build:
+ * Measures message-driven beans in each server, beside those of Artemis. No part of the build:
  *
- * <pre>mvn -Pservers -DskipTests -Dskip.glassfish -Dskip.openliberty verify -Dtest=SpeedRun</pre>
+ * <pre>mvn -Pservers -DskipTests -Dskip.artemis=false verify -Dtest=SpeedRun</pre>
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SpeedRun {
     private static final Logger LOG = LoggerFactory.getLogger(SpeedRun.class);
-    private static final int ROUNDS = Integer.getInteger("rounds", 5);
+    private static final int ROUNDS = Integer.getInteger("rounds", 9);
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("warmUpSeconds", 30));
+    private static final String SERVER = System.getProperty("server");
     private static final int LOOP = 300, MANY = 20_000;
 
-    private static TestBed bed;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final ArtemisProcess artemis = new ArtemisProcess();
+    private TestBed bed;
 
     @BeforeAll
-    static void start() {
-        bed = TestBed.startForSpeed();
+    void start() throws IOException {
+        artemis.start();
+        bed = TestBed.startForSpeed(SERVER, artemis);
     }
 
     @AfterAll
-    static void stop() {
-        bed.close();
+    void stop() {
+        if (bed != null) bed.close();
+        artemis.close();
     }
 
-    /** @param broker whose resources in JNDI the application has, and the resource adapter that they belong to */
-    private static WebArchive application(String name, String broker, String adapter, int sessions) {
-        String references = "";
-        for (String queue : List.of("in", "out")) {
-            references += "<resource-env-ref><resource-env-ref-name>jms/%s</resource-env-ref-name>".formatted(queue)
-                    + "<jndi-name>java:/jms/%s/%s</jndi-name></resource-env-ref>".formatted(broker, queue);
-        }
-        String factory = "<resource-ref><res-ref-name>%s</res-ref-name><jndi-name>java:/%s</jndi-name></resource-ref>";
-        references += factory.formatted("jms/broker", "jms/" + broker + "/broker");
-        references += factory.formatted("jdbc/orders", "jdbc/orders");
+    private static String global(String name) {
+        return SERVER.equals("wildfly") ? "java:/" + name : name;
+    }
+
+    private static String references(String adapter) {
+        String factory =
+                "<resource-ref><res-ref-name>%s</res-ref-name><res-type>%s</res-type><lookup-name>%s</lookup-name></resource-ref>";
+        String queue = "<resource-env-ref><resource-env-ref-name>jms/%2$s</resource-env-ref-name>"
+                + "<resource-env-ref-type>jakarta.jms.Queue</resource-env-ref-type>"
+                + "<lookup-name>%1$s%2$s</lookup-name></resource-env-ref>";
+        String own = global("jms/" + adapter + "/");
+        return "<web-app xmlns='https://jakarta.ee/xml/ns/jakartaee' version='6.0'>"
+                + factory.formatted("jms/broker", "jakarta.jms.ConnectionFactory", own + "broker")
+                + factory.formatted("jdbc/orders", "javax.sql.DataSource", global("jdbc/orders"))
+                + queue.formatted(own, "in") + queue.formatted(own, "out") + "</web-app>";
+    }
+
+    private static WebArchive application(String name, String adapter, int sessions) {
         String property = "<activation-config-property><activation-config-property-name>%s"
                 + "</activation-config-property-name><activation-config-property-value>%s"
                 + "</activation-config-property-value></activation-config-property>";
-        return ShrinkWrap.create(WebArchive.class, name + ".war")
-                .addPackage(Runner.class.getPackage())
-                .addAsWebInfResource(new StringAsset("<jboss-web>" + references + "</jboss-web>"), "jboss-web.xml")
+        return Applications.withAdapter(name + ".war", adapter, Runner.class, Course.class, Lap.class, Start.class)
+                .setWebXML(new StringAsset(references(adapter)))
                 .addAsWebInfResource(
                         new StringAsset("<ejb-jar xmlns='https://jakarta.ee/xml/ns/jakartaee' version='4.0'>"
                                 + "<enterprise-beans><message-driven><ejb-name>Runner</ejb-name><activation-config>"
-                                + property.formatted("destinationLookup", "java:/jms/" + broker + "/in")
+                                + property.formatted("destinationLookup", global("jms/" + adapter + "/in"))
                                 + property.formatted("maxSession", sessions)
                                 + "</activation-config></message-driven></enterprise-beans></ejb-jar>"),
                         "ejb-jar.xml")
@@ -85,24 +105,24 @@ class SpeedRun {
                         "jboss-ejb3.xml");
     }
 
-    private static void deploy(WebArchive application) {
+    private void deploy(WebArchive application) {
         var file = bed.directory().resolve(application.getName());
         application.as(ZipExporter.class).exportTo(file.toFile(), true);
         bed.server().deploy(file);
     }
 
     /** Returns messages a second. */
-    private static double rate(String application, int messages, String text) throws IOException, InterruptedException {
+    private double rate(String application, int messages, String text) throws IOException, InterruptedException {
         URI start = URI.create("http://127.0.0.1:%d/%s/start?messages=%d&text=%s"
                 .formatted(bed.server().httpPort(), application, messages, text));
-        HttpResponse<String> answer = HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(start).build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer =
+                http.send(HttpRequest.newBuilder(start).build(), HttpResponse.BodyHandlers.ofString());
         if (answer.statusCode() != 200) throw new AssertionError(answer.body());
         return messages * 1e9 / Long.parseLong(answer.body());
     }
 
     /** Returns messages a second of as many consumers, each with a transacted session, in this process. */
-    private static double rateOfConsumers(int consumers) throws Exception {
+    private double rateOfConsumers(int consumers) throws Exception {
         LarchConnectionFactory factory = new LarchConnectionFactory(bed.broker().url());
         ExecutorService threads = Executors.newFixedThreadPool(consumers);
         try (var connection = factory.createConnection()) {
@@ -156,8 +176,11 @@ class SpeedRun {
     }
 
     private static void compare(String one, Round first, String other, Round second) throws Exception {
-        first.rate(); // warm
-        second.rate();
+        long warm = System.nanoTime() + WARM_UP.toNanos();
+        do {
+            first.rate();
+            second.rate();
+        } while (System.nanoTime() - warm < 0);
         double[] ours = new double[ROUNDS];
         double[] theirs = new double[ROUNDS];
         double[] ratios = new double[ROUNDS];
@@ -167,23 +190,32 @@ class SpeedRun {
             ratios[i] = ours[i] / theirs[i];
         }
         Arrays.sort(ratios);
-        LOG.info("{}; {}; ratio {}", median(one, ours), median(other, theirs), "%.2f".formatted(ratios[ROUNDS / 2]));
+        LOG.info(
+                "{}: {}; {}; ratio {}",
+                SERVER,
+                median(one, ours),
+                median(other, theirs),
+                "%.2f".formatted(ratios[ROUNDS / 2]));
     }
 
     @Test
     void receiveInsertAndSendOnBesideArtemis() throws Exception {
-        deploy(application("larch", "larch", "larchmq.rar", 15));
-        deploy(application("artemis", "artemis", "activemq-ra", 15));
-        compare(
-                "LarchMQ", () -> rate("larch", LOOP, "hello"),
-                "Artemis in the same process", () -> rate("artemis", LOOP, "hello"));
-        bed.server().undeploy("larch.war");
-        bed.server().undeploy("artemis.war");
+        deploy(application("ours", "larchmq", 15));
+        compareWith("Artemis", "artemis");
+        if (SERVER.equals("wildfly")) compareWith("Artemis inside the server", "inside");
+        bed.server().undeploy("ours.war");
+    }
+
+    private void compareWith(String other, String adapter) throws Exception {
+        String name = "with-" + adapter;
+        deploy(application(name, adapter, 15));
+        compare("LarchMQ", () -> rate("ours", LOOP, "hello"), other, () -> rate(name, LOOP, "hello"));
+        bed.server().undeploy(name + ".war");
     }
 
     @Test
     void sixtyFourInstancesBesidePlainConsumers() throws Exception {
-        deploy(application("many", "larch", "larchmq.rar", 64));
+        deploy(application("many", "larchmq", 64));
         compare(
                 "64 instances", () -> rate("many", MANY, ""),
                 "64 transacted consumers", () -> rateOfConsumers(64));

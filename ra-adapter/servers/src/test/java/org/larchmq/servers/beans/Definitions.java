@@ -15,5 +15,5 @@ import jakarta.jms.JMSDestinationDefinition;
         interfaceName = "jakarta.jms.Queue",
         className = "org.larchmq.ra.AdministeredQueue",
         resourceAdapter = "larchmq",
-        properties = "Name=defined")
+        destinationName = "defined")
 public class Definitions {}

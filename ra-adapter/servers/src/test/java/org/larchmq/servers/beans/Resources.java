@@ -5,7 +5,6 @@ import jakarta.ejb.Singleton;
 import jakarta.ejb.TransactionManagement;
 import jakarta.ejb.TransactionManagementType;
 import jakarta.jms.ConnectionFactory;
-import jakarta.transaction.UserTransaction;
 import javax.sql.DataSource;
 
 /** What the server gives the application. */
@@ -18,18 +17,11 @@ public class Resources {
     @Resource(name = "jdbc/orders")
     private DataSource database;
 
-    @Resource
-    private UserTransaction transaction;
-
     public ConnectionFactory broker() {
         return broker;
     }
 
     public DataSource database() {
         return database;
-    }
-
-    public UserTransaction transaction() {
-        return transaction;
     }
 }

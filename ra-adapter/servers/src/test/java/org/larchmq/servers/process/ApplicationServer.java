@@ -21,9 +21,6 @@ import org.h2.Driver;
  */
 public abstract class ApplicationServer implements AutoCloseable {
     static final Path ADAPTER = Path.of("../target/larchmq.rar");
-    /** Starts fast, and frees all that nothing needs, such as undeployed applications, with each garbage collection. */
-    static final List<String> JVM_OPTIONS =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:SoftRefLRUPolicyMSPerMB=0");
 
     private static final Path RECIPES = Path.of("../../samples/order-service/servers");
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -61,8 +58,7 @@ public abstract class ApplicationServer implements AutoCloseable {
     /** @param name wildfly, glassfish or openliberty. @param servers where all of them were unpacked */
     static ApplicationServer named(String name, Path servers, Path directory, int brokerPort) {
         return switch (name) {
-            case "wildfly" -> new WildFly(unpacked(servers, "wildfly-"), directory, brokerPort, WildFly.FOR_TESTS);
-            case "speed" -> new WildFly(unpacked(servers, "wildfly-"), directory, brokerPort, WildFly.FOR_SPEED);
+            case "wildfly" -> new WildFly(unpacked(servers, "wildfly-"), directory, brokerPort);
             case "glassfish" -> new GlassFish(unpacked(servers, "glassfish"), directory, brokerPort);
             case "openliberty" -> new OpenLiberty(unpacked(servers, "wlp"), directory, brokerPort);
             default ->
@@ -71,7 +67,7 @@ public abstract class ApplicationServer implements AutoCloseable {
         };
     }
 
-    private static Path unpacked(Path servers, String begin) {
+    static Path unpacked(Path servers, String begin) {
         try (Stream<Path> all = Files.list(servers)) {
             return all.filter(each -> each.getFileName().toString().startsWith(begin))
                     .findAny()
@@ -82,7 +78,7 @@ public abstract class ApplicationServer implements AutoCloseable {
     }
 
     /** Makes a new server with the adapter, its connection factory, and a database. */
-    public abstract void setUp();
+    abstract void setUp(Setting setting);
 
     abstract ProcessBuilder program();
 
@@ -203,10 +199,14 @@ public abstract class ApplicationServer implements AutoCloseable {
     /** Returns a file of the order service with this broker in place of the usual one. */
     String recipe(String name) {
         try {
-            return Files.readString(RECIPES.resolve(name)).replace("5680", Integer.toString(brokerPort));
+            return withBroker(Files.readString(RECIPES.resolve(name)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    String withBroker(String configuration) {
+        return configuration.replace(":5680", ":" + brokerPort);
     }
 
     void write(Path file, String text) {

@@ -11,12 +11,6 @@ import java.util.List;
 final class GlassFish extends ApplicationServer {
     private static final int ADMIN = 48, HTTP = 80;
 
-    /** Each thread of this pool keeps the class loader of the application in which it was made: one is enough. */
-    private static final String ONE_POOL_THREAD = "set server.ejb-container.property.thread-core-pool-size=1\n";
-
-    private static final String FOR_TESTS = ONE_POOL_THREAD + "create-jvm-options "
-            + String.join(":", JVM_OPTIONS).replace("XX:", "XX\\\\:") + "\n";
-
     private final Path domain = directory.resolve("domains/it");
 
     GlassFish(Path home, Path directory, int brokerPort) {
@@ -31,7 +25,7 @@ final class GlassFish extends ApplicationServer {
     }
 
     @Override
-    public void setUp() {
+    void setUp(Setting setting) {
         ChildProcess.run(
                 asadmin(
                         "create-domain",
@@ -44,7 +38,13 @@ final class GlassFish extends ApplicationServer {
         start();
         Path script = directory.resolve("glassfish.asadmin");
         String adapter = ADAPTER.toAbsolutePath().normalize().toString();
-        write(script, recipe("glassfish.asadmin").replace("larchmq.rar", adapter) + FOR_TESTS);
+        String options =
+                "create-jvm-options " + String.join(":", setting.javaOptions()).replace("XX:", "XX\\\\:") + "\n";
+        write(
+                script,
+                recipe("glassfish.asadmin").replace("larchmq.rar", adapter)
+                        + withBroker(setting.configuration())
+                        + options);
         ChildProcess.run(
                 asadmin("--port=" + (firstPort + ADMIN), "multimode", "--file=" + script),
                 directory.resolve("asadmin.txt"));

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 
 /** Open Liberty with a user directory of its own. */
 final class OpenLiberty extends ApplicationServer {
-    private static final String FEATURES = "<featureManager>", SERVLETS = "<feature>servlet-6.0</feature>";
 
     private final Path server = directory.resolve("servers/it");
 
@@ -13,11 +12,12 @@ final class OpenLiberty extends ApplicationServer {
     }
 
     @Override
-    public void setUp() {
+    void setUp(Setting setting) {
         String configuration = recipe("openliberty.xml").replace("9080", Integer.toString(httpPort()));
-        // Arquillian's part of an application is a servlet; the order service needs none
-        write(server.resolve("server.xml"), configuration.replace(FEATURES, FEATURES + SERVLETS));
-        write(server.resolve("jvm.options"), "-Xmx512m\n" + String.join("\n", JVM_OPTIONS));
+        write(
+                server.resolve("server.xml"),
+                configuration.replace("</server>", withBroker(setting.configuration()) + "</server>"));
+        write(server.resolve("jvm.options"), "-Xmx512m\n" + String.join("\n", setting.javaOptions()));
         copy(ADAPTER, server.resolve("larchmq.rar"));
         copyH2(server.resolve("h2.jar"));
     }

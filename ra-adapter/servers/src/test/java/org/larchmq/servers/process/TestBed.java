@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** A broker, an application server with the adapter, and between them a gate. */
 public final class TestBed implements AutoCloseable {
-    private static final Path SERVERS = Path.of("target/servers");
+    static final Path SERVERS = Path.of("target/servers"), RUNS = Path.of("target/runs");
 
     private final Path directory;
     private final BrokerProcess broker;
@@ -17,7 +17,7 @@ public final class TestBed implements AutoCloseable {
     private final ApplicationServer server;
 
     private TestBed(String name, boolean hasGate) throws IOException {
-        directory = Path.of("target/runs").resolve(name);
+        directory = RUNS.resolve(name);
         delete(directory);
         Files.createDirectories(directory);
         broker = new BrokerProcess(directory.resolve("broker"));
@@ -28,22 +28,22 @@ public final class TestBed implements AutoCloseable {
 
     /** Returns when applications can be deployed. @param name of a server */
     public static TestBed start(String name) {
-        return start(name, true);
+        return start(name, true, Setting.forTests(name));
     }
 
-    /** Starts WildFly with Artemis inside, and nothing between the server and the broker. */
-    public static TestBed startForSpeed() {
-        return start("speed", false);
+    /** Starts a server that has the adapter of Artemis, too, and nothing between itself and the brokers. */
+    public static TestBed startForSpeed(String name, ArtemisProcess artemis) {
+        return start(name, false, Setting.forSpeed(name, artemis));
     }
 
-    private static TestBed start(String name, boolean hasGate) {
+    private static TestBed start(String name, boolean hasGate, Setting setting) {
         try {
             TestBed bed = new TestBed(name, hasGate);
             boolean isComplete = false;
             try {
                 bed.broker.start();
                 Files.createDirectories(bed.server.directory);
-                bed.server.setUp();
+                bed.server.setUp(setting);
                 bed.server.start();
                 isComplete = true;
                 return bed;
@@ -55,7 +55,7 @@ public final class TestBed implements AutoCloseable {
         }
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) return;
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
