@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
 public final class Group implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
-    private static final long LOOK_SECONDS = 2, GOODBYE_MILLIS = 500;
+    private static final long LOOK_SECONDS = 2, LATER_SECONDS = 4, GOODBYE_MILLIS = 500;
 
     private final String clusterName;
     private final Protocols protocols;
@@ -50,7 +50,9 @@ public final class Group implements AutoCloseable {
         sightings = new Sightings(gone -> {
             if (!thread.isShutdown()) suspected.accept(gone);
         });
-        thread.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+        // with seeds nobody waits for JGroups, whose start would slow that of the broker
+        long delaySeconds = protocols.settings().findsOthers() ? 0 : LATER_SECONDS;
+        thread.scheduleWithFixedDelay(this::look, delaySeconds, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Where JGroups listens; 0 until it does. */

@@ -243,7 +243,8 @@ final class Leader extends Role {
     }
 
     boolean mayServe(long now) {
-        return successor == null && self.rules.mayServe(self.mark() > epochStart, hasLease(now));
+        boolean leaves = successor != null || withMoreRoom(now) != null;
+        return !leaves && self.rules.mayServe(self.mark() > epochStart, hasLease(now));
     }
 
     // ---- the end
@@ -263,11 +264,12 @@ final class Leader extends Role {
             }
         }
         if (!hasBegun) beginEpoch();
-        leaveFullDisk(now);
+        handOver(withMoreRoom(now), now);
         boolean removed = !self.isVoter() && self.mark() >= self.log.votersOffset();
         if (removed || self.rules.isStuck(flushingNanos(now), self.timing)) handOver(mostAdvanced(), now);
-        long alone = now - Math.max(electedAt, leaseUntil());
-        boolean isAlone = !hasLease(now) && alone > self.timing.leaseNanos();
+        // its clients wait here until it gives up, and by then others have elected
+        long lease = self.timing.leaseNanos();
+        boolean isAlone = now - lease > electedAt && now - lease * 3 / 4 > leaseUntil();
         return isAlone ? new Follower(self, null) : leaveIfDue(now);
     }
 
@@ -278,13 +280,16 @@ final class Leader extends Role {
         return new Follower(self, null);
     }
 
-    private void leaveFullDisk(long now) {
+    /** The voter that is to lead since this disk is full; null for none. */
+    private ReplicaId withMoreRoom(long now) {
+        if (self.log.pressure() < QuorumLog.FULL) return null;
         for (ReplicaId voter : self.log.voters().ids()) {
             Progress progress = followers.get(voter);
             if (progress == null || !self.rules.makesRoom(self.log.pressure(), progress.pressure())) continue;
             boolean hasAll = hasBegun ? isInStep(voter, now) : progress.flushed() >= self.log.endOffset();
-            if (hasAll) handOver(voter, now);
+            if (hasAll) return voter;
         }
+        return null;
     }
 
     /** How full the disks are that the next commitment needs beside the leader's; see {@link QuorumLog#pressure}. */

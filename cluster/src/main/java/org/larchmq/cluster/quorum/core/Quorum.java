@@ -21,7 +21,7 @@ import org.larchmq.cluster.quorum.VoterSet;
  * |           |                                          | it: candidate                                          |
  * | candidate | asks for votes in the next epoch         | elected: leader; another one is, or time passes:       |
  * |           |                                          | follower                                               |
- * | leader    | gives its log, says what is committed    | a later epoch, handed over, or no majority for two     |
+ * | leader    | gives its log, says what is committed    | a later epoch, handed over, or no majority for 1.75    |
  * |           |                                          | leases: follower                                       |
  * </pre>
  *

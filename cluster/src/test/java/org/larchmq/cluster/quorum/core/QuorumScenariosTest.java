@@ -492,6 +492,16 @@ class QuorumScenariosTest {
         });
     }
 
+    /** Its refusals would reach senders whose messages the next leader takes. */
+    @Test
+    void aLeaderTellsClientsNothingOnceItsDiskIsFull() {
+        Story story = new Story(3, Rules::new);
+        story.cluster.run(500);
+        story.leader.log.fill(true);
+        assertThat(story.leader.quorum.mayServe(story.cluster.clock(story.leader)))
+                .isFalse();
+    }
+
     /** It cannot write the first entry of its epoch. The one that has room gets from it what it lacks, then leads. */
     @Test
     void whoIsElectedWithAFullDiskGivesItsLogToOneThatHasRoom() {
