@@ -56,6 +56,10 @@ final class Reports {
         if (life == null) return "the broker is opening its data";
         VoterSet voters = life.quorum().voters();
         if (life.quorum().isLeader()) return "this broker is taking over from another one; try again in a moment";
+        if (life.quorum().isRepairing() && voters.size() <= 1) {
+            return "this replica is new or has lost a part of its log, and knows no other that could lead. Start the others;"
+                    + " if there are none, stop it and see 'larchmq cluster recover'";
+        }
         long there = 1
                 + connected.stream()
                         .filter(card -> voters.contains(card.replica()))

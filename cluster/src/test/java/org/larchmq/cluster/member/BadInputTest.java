@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.MemoryDisk;
 
 /** What operators may get wrong is answered with a sentence that names the remedy. */
@@ -204,6 +207,30 @@ class BadInputTest {
         assertThat(three[0].decided("remove " + second))
                 .startsWith("refused=")
                 .contains("no message could be confirmed: 2 of the 2 others would be needed, and 1 in step. Remedy:");
+    }
+
+    /** What is left of its log says that it is the only voter. */
+    @Test
+    void theFirstBrokerDoesNotLeadAloneWhenDamageHasCostItTheNamesOfTheOthers() {
+        TestMember first = first();
+        long aloneUpTo = Long.parseLong(first.answer("status").replaceAll("(?s).*logEnd=(\\d+).*", "$1"));
+        TestMember second = start(Options.joining(first));
+        first.awaitStatus("replicas=2");
+        first.decided("upgrade"); // is answered when the change of voters is committed
+        first.close();
+        second.close();
+        Disk disk = first.options.disk();
+        for (String name : disk.list("catalog")) disk.delete("catalog/" + name);
+        try (DiskFile segment = disk.open("commitlog/00000000000000000000.log", false)) {
+            segment.write(ByteBuffer.allocate(16), aloneUpTo);
+        }
+
+        TestMember damaged = start(first.options.on(disk, first.port()));
+        TestMember.await(
+                "it decides", () -> damaged.leads() || log.count("has lost a part of its log, and knows no other") > 0);
+        assertThat(damaged.leads()).isFalse();
+        TestMember whole = start(second.options);
+        TestMember.await("the other one leads", whole::leads);
     }
 
     // ---- commands

@@ -47,10 +47,10 @@ class Rules {
 
     /**
      * A majority that can judge elects. Without one, every single voter must agree: then there is nobody left who could have
-     * something better.
+     * something better. A lone voter is not enough for that: it may have lost the entries that name the others.
      */
     boolean isElected(VoterSet voters, int votes, int countingVotes) {
-        return countingVotes >= voters.majority() || votes == voters.size() && votes > 0;
+        return countingVotes >= voters.majority() || votes == voters.size() && votes > 1;
     }
 
     /** A replica has everything again when it has flushed what its leader had when it said so. */
