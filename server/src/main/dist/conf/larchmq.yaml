@@ -60,6 +60,10 @@ tls:
   ## Whether clients show a certificate. One that is shown must be trusted.
   # clientCertificates: no
 
+  ## Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that
+  ## user, without a password. auto has every client log in with a password.
+  # userFromSubject: auto
+
 store:
   ## When a persistent message is confirmed: sync after fdatasync, so that it survives a loss of
   ## power; async from the page cache, so that it survives the death of the process only.
@@ -214,10 +218,21 @@ security:
   ## password.
   # anonymous: true
 
-  ## File of users and password hashes, kept with `larchmq user`; a relative name is one in the data
-  ## directory. A change takes effect for new connections within a second. auto takes users.yaml in
-  ## the data directory.
+  ## File of users, roles and permissions; a relative name is one in the data directory. A change is
+  ## in force within a second. A cluster reads it once, and then keeps them in its log. auto takes
+  ## users.yaml in the data directory.
   # usersFile: auto
+
+  ## How messaging clients may prove their passwords. PLAIN sends the password, and is taken only
+  ## over TLS or loopback.
+  # mechanisms: SCRAM-SHA-256,PLAIN
+
+  ## File that records logins, refusals, changes and looks at messages; a relative name is one in the
+  ## data directory.
+  # auditFile: audit.jsonl
+
+  ## Size of the audit file and its seven predecessors together.
+  # auditSize: 64MiB
 
 ## Settings of some destinations. In a name '*' stands for one word between dots, '>' for all that
 ## follow. `larchmq destination show` says what counts.

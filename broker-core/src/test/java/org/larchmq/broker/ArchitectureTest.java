@@ -38,6 +38,8 @@ class ArchitectureTest {
             "deadletter",
             "order",
             "delivery",
+            "backlog",
+            "guard",
             "topology",
             "schedule",
             "send",
@@ -165,7 +167,8 @@ class ArchitectureTest {
                 .resideInAPackage("org.larchmq.broker.session")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("org.larchmq.broker.session", "org.larchmq.message", "java..")
+                .resideInAnyPackage(
+                        "org.larchmq.broker.session", "org.larchmq.broker.access", "org.larchmq.message", "java..")
                 .check(classes);
     }
 

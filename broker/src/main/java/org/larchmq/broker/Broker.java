@@ -23,6 +23,7 @@ import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.member.CannotJoin;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -69,6 +70,11 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
+        public void opened(ShardState state) {
+            rules.opened(state);
+        }
+
+        @Override
         public String status() {
             return currentStatus().toText();
         }
@@ -87,6 +93,7 @@ public final class Broker implements AutoCloseable {
     private ExecutorService spaceThread;
     private volatile ShardRuntime runtime; // null while another broker of the cluster serves clients
     private Member member; // null for a broker that stands alone
+    private ClusterRules rules; // null for a broker that stands alone
     private ClientPorts clients;
     private Endpoint endpoint;
 
@@ -241,12 +248,16 @@ public final class Broker implements AutoCloseable {
                             + e.getMessage() + ". Remedy: choose another port with cluster.port",
                     e);
         }
+        rules = new ClusterRules(loop, () -> runtime);
+        rules.takeOver(settings.authenticator().access());
+        new LoopTasks(shardLoop, this::ended).executeEvery(rules::look, ClusterRules.LOOK_MILLIS);
         member.begin().get();
     }
 
     private void serves(ShardRuntime shard) {
         if (shard == runtime) return;
         runtime = shard;
+        rules.look();
         if (shard != null) startScrub(shard);
     }
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.member.Front;
@@ -76,6 +77,11 @@ final class ClusterFront implements Front {
         if (text.isEmpty()) return null;
         var address = Addresses.parse(text);
         return new BrokerAddress(address.getHostString(), address.getPort());
+    }
+
+    @Override
+    public void opened(ShardState state) {
+        host.opened(state);
     }
 
     @Override

@@ -276,6 +276,14 @@ public class LarchConnectionFactory
         set(Option.HEARTBEAT, Integer.toString(millis));
     }
 
+    public boolean isRequireScram() {
+        return options().requireScram();
+    }
+
+    public void setRequireScram(boolean required) {
+        set(Option.REQUIRE_SCRAM, Boolean.toString(required));
+    }
+
     public boolean isDiscardExpired() {
         return options().discardExpired();
     }

@@ -46,6 +46,7 @@ class ArchitectureTest {
                         "org.larchmq.wire..",
                         "org.larchmq.message",
                         "org.larchmq.tls",
+                        "org.larchmq.scram",
                         "org.larchmq.jms..")
                 .check(CLASSES);
     }

@@ -34,6 +34,8 @@ class ArchitectureTest {
                         "org.larchmq.wire",
                         "org.larchmq.store.io",
                         "org.larchmq.tls",
+                        "org.larchmq.scram",
+                        "org.larchmq.broker.access",
                         "javax.net.ssl",
                         "io.netty..",
                         "org.slf4j",

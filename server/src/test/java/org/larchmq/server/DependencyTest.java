@@ -22,6 +22,8 @@ class DependencyTest {
                 .resideInAnyPackage(
                         "java..",
                         "javax.crypto..",
+                        "javax.naming..",
+                        "javax.security.auth.x500",
                         "org.larchmq.server..",
                         "org.larchmq.broker",
                         "org.larchmq.broker.settings",
@@ -32,6 +34,8 @@ class DependencyTest {
                         "org.larchmq.wire",
                         "org.larchmq.message",
                         "org.larchmq.tls",
+                        "org.larchmq.scram",
+                        "org.larchmq.broker.access",
                         "picocli..",
                         "org.snakeyaml.engine..",
                         "org.slf4j..",

@@ -102,6 +102,8 @@ public enum FrameType {
      * it.
      */
     RETURN_SAYING(0x30),
+    /** {@link LoginFrames}: answers CHALLENGE. */
+    AUTH(0x31),
 
     /**
      * Begins work for a branch of a distributed transaction. {@link XaFrames}; answered by REPLY, as are the next six.
@@ -159,6 +161,13 @@ public enum FrameType {
     REDIRECT(0x96),
     /** {@link ClusterView}: what WELCOME said of the cluster is different from now on. */
     CLUSTER(0x97),
+    /** {@link LoginFrames}: the broker's part in a login. */
+    CHALLENGE(0x98),
+    /**
+     * consumerId 4, code 2, text string: the consumer gets nothing more. Answered by CLOSE_CONSUMER with requestId 0, which
+     * gives back what the application has not seen.
+     */
+    CONSUMER_ENDED(0x99),
 
     /** Asks how a local transaction has ended. {@link HalfFrames}; answered by HALF_DECIDE. */
     HALF_CHECK(0xC8);

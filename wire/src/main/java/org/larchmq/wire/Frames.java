@@ -52,6 +52,12 @@ public final class Frames {
                     ClientSecret.random());
         }
 
+        /** Returns the HELLO of a client that waits to be asked for its password; see {@link LoginFrames}. */
+        public Hello withoutPassword() {
+            return new Hello(
+                    lowestVersion, highestVersion, clientId, user, "", product, heartbeatMillis, connectionId, secret);
+        }
+
         public void encode(ByteWriter out) {
             int mark = FrameType.HELLO.begin(out);
             out.putInt(Protocol.MAGIC).putShort(lowestVersion).putShort(highestVersion);

@@ -31,6 +31,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void scramDependsOnTheJdkOnly() {
+        mayUse("org.larchmq.scram", "org.larchmq.scram", "java..", "javax.crypto..");
+    }
+
+    @Test
     void filesMethodsAndParameterListsAreShort() throws IOException {
         assertThat(SourceLimits.exceeded(Path.of("src/main/java"))).isEmpty();
     }

@@ -44,6 +44,11 @@ final class FrameWalk {
             }
             case CLOSE, SEND_WINDOW, PRODUCER, PRODUCER_CLOSED -> in.skip(4);
             case DRAIN -> in.skip(9);
+            case AUTH, CHALLENGE -> LoginFrames.decode(in);
+            case CONSUMER_ENDED -> {
+                in.skip(6);
+                in.getString();
+            }
             case PING -> in.getLong();
             case PONG -> in.skip(12);
             case ADMIN, UNSUBSCRIBE, SET_CLIENT_ID -> admin(in);

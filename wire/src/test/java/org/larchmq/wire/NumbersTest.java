@@ -26,11 +26,11 @@ class NumbersTest {
                         + " UNSUBSCRIBE=10 SET_CLIENT_ID=11 ASK=12 BROWSE=13"
                         + " PART=14 SEND_LARGE=15 SEEN=16 PRODUCER=17 PRODUCER_CLOSED=1f"
                         + " TRANSACTION_OUTCOME=20 RESEND=21 COMMIT_NAMED=22 RESTORE_DESTINATION=23"
-                        + " RETURN_SAYING=30"
+                        + " RETURN_SAYING=30 AUTH=31"
                         + " XA_START=18 XA_END=19 XA_PREPARE=1a XA_COMMIT=1b XA_ROLLBACK=1c XA_FORGET=1d XA_RECOVER=1e HALF_LISTEN=48 HALF_PREPARE=49 HALF_DECIDE=4a"
                         + " WELCOME=81 REPLY=82"
                         + " RECEIPT=83 SEND_FAILED=84 DELIVER=85 SEND_WINDOW=87 FATAL=88 PONG=8c"
-                        + " RECALL=92 DELIVER_PART=94 DELIVER_LARGE=95 REDIRECT=96 CLUSTER=97 HALF_CHECK=c8",
+                        + " RECALL=92 DELIVER_PART=94 DELIVER_LARGE=95 REDIRECT=96 CLUSTER=97 CHALLENGE=98 CONSUMER_ENDED=99 HALF_CHECK=c8",
                 codes);
         for (FrameType type : FrameType.values()) {
             assertEquals(type, FrameType.of(type.code()));

@@ -168,6 +168,10 @@ final class Samples {
                 putMessage(out.putByte(DestinationKind.QUEUE.number()).putShortString("orders"), textMessage());
             }
             case CLUSTER -> cluster().encode(out);
+            case AUTH -> out.putShortString("c=biws");
+            case CHALLENGE -> out.putShortString("PLAIN");
+            case CONSUMER_ENDED ->
+                out.putInt(3).putShort(ErrorCode.AUTHORIZATION.number()).putString("why");
             case PING -> out.putLong(4096);
             case PONG -> out.putLong(4096).putInt(1900);
             default -> throw new AssertionError("no sample of " + type);

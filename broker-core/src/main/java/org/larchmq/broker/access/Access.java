@@ -1,25 +1,20 @@
 package org.larchmq.broker.access;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
 
 /** The rules that are in force in a running broker, and its audit. Safe from any thread. */
-public interface Access {
+public interface Access extends RuleStore {
     /** Lets everybody do everything to destinations and records nothing: for brokers inside applications. */
     Access UNRESTRICTED = new Unrestricted();
 
-    /** Returns the current rules. Cheap, and the same object until they change. */
-    AccessRules rules();
-
     /**
-     * Changes one user or one role. The caller has checked that it may, and records the change in the audit. May write a
-     * file: not for an event loop.
+     * Hands the rules over to the log of a cluster.
      *
-     * @param change must be quick and have no side effects
-     * @return completes when the change is durable. It fails with what the change has thrown, or with an {@link
-     *     IllegalStateException} when the change cannot be stored here
+     * @return the rules that a log without any is to begin with; empty when this broker keeps no rules
      */
-    CompletableFuture<Void> change(UnaryOperator<AccessRules> change);
+    default Optional<AccessRules> keepIn(RuleStore log) {
+        return Optional.empty();
+    }
 
     Audit audit();
 }

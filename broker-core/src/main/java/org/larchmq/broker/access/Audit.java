@@ -18,4 +18,12 @@ public interface Audit {
     default List<String> newest(String containing, int skip, int limit) {
         return List.of();
     }
+
+    /** Returns how many logins have ended in a way since the start, including those that the rate limit left out. */
+    default long logins(AuditEvent.Result result) {
+        return 0;
+    }
+
+    /** Waits a few seconds at most until everything that was recorded is written. Not for an event loop. */
+    default void flush() {}
 }

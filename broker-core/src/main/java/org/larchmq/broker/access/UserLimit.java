@@ -1,5 +1,7 @@
 package org.larchmq.broker.access;
 
+import org.larchmq.message.Units;
+
 /** What can be limited for all connections of a user together. */
 public enum UserLimit {
     CONNECTIONS("connections"),
@@ -21,6 +23,15 @@ public enum UserLimit {
         for (UserLimit limit : values()) if (limit.text.equals(name)) return limit;
         throw new IllegalArgumentException("'" + name
                 + "' is not a limit; use connections, consumers, destinations, messagesPerSecond or bytesPerSecond");
+    }
+
+    /** Reads a value of this limit; 0 for {@code none}. @throws IllegalArgumentException says what is expected */
+    public long read(String value) {
+        if (value.equals("none")) return 0;
+        if (value.matches("\\d{1,18}")) return Long.parseLong(value);
+        if (this == BYTES_PER_SECOND && value.matches("\\d{1,6}[KMG]iB")) return Units.sizeBytes(value);
+        throw new IllegalArgumentException("the limit " + text + " cannot be '" + value + "'; use "
+                + (this == BYTES_PER_SECOND ? "a size such as 10MiB" : "a whole number") + ", or none");
     }
 
     @Override

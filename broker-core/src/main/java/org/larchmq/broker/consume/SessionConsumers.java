@@ -3,8 +3,12 @@ package org.larchmq.broker.consume;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Consumer;
@@ -38,6 +42,11 @@ public final class SessionConsumers {
     private final SelectorTexts.Share selectorTexts;
     private final Map<Integer, Consumer> consumers = new HashMap<>();
     private final Map<Integer, Browser> browsers = new HashMap<>(0);
+
+    /** Consumers that the broker has ended, and whose client has not said yet which messages it has seen. */
+    private final Set<Integer> forbidden = new HashSet<>(0);
+
+    private int counted;
     private int waitingDrains;
 
     SessionConsumers(Consumers room, Client client, SessionDestinations destinations) {
@@ -70,8 +79,11 @@ public final class SessionConsumers {
             int id = request.consumerId();
             checkNew(id);
             Selector selector = selector(request.source().selector());
-            Destination destination = consumable(request.source());
+            Destination destination = consumable(Permission.CONSUME, request.source());
+            if (destination.isTopic())
+                checkMayEnd(request.terms().durable(), request.terms().name());
             consumers.put(id, attached(request, selector, destination));
+            count(1);
             if (selector != null)
                 selectorTexts.add(id, request.source().selector().length());
             boolean durable = request.terms().durable() && destination.isTopic();
@@ -87,7 +99,7 @@ public final class SessionConsumers {
         try {
             checkNew(browserId);
             Selector selector = selector(source.selector());
-            Destination destination = consumable(source);
+            Destination destination = consumable(Permission.BROWSE, source);
             if (destination.isTopic()) {
                 throw new ProtocolException(
                         ErrorCode.INVALID_DESTINATION, destination + " cannot be browsed, only queues");
@@ -95,6 +107,8 @@ public final class SessionConsumers {
             browsers.put(
                     browserId,
                     new Browser(browserId, output, selector, destination.onlySubscription(), room.dispatcher));
+            count(1);
+            destinations.guard().audit(Permission.BROWSE, destination);
             if (selector != null) selectorTexts.add(browserId, source.selector().length());
             output.answered(requestId, Answer.DONE);
             cycle.schedule();
@@ -111,6 +125,7 @@ public final class SessionConsumers {
         if (consumers.containsKey(consumerId) || browsers.containsKey(consumerId)) {
             throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "consumer id " + consumerId + " is in use");
         }
+        destinations.guard().checkRoom(UserLimit.CONSUMERS);
         int limit = room.limits.maxConsumersPerConnection();
         if (consumers.size() + browsers.size() >= limit) {
             throw new ProtocolException(
@@ -130,8 +145,19 @@ public final class SessionConsumers {
         }
     }
 
-    private Destination consumable(ConsumerRequest.Source source) {
-        Destination destination = room.topology.destinations().open(source.kind(), source.name());
+    private void count(int more) {
+        counted += more;
+        destinations.guard().count(UserLimit.CONSUMERS, more);
+    }
+
+    /** Using the name of a subscription for another topic deletes it, just as unsubscribing does. */
+    private void checkMayEnd(boolean durable, String name) {
+        Subscription existing = room.shard.state().findSubscription(durable, client.clientId(), name);
+        if (existing != null) destinations.require(Permission.CONSUME, existing.destination());
+    }
+
+    private Destination consumable(Permission use, ConsumerRequest.Source source) {
+        Destination destination = destinations.resolve(use, source.kind(), source.name());
         if (destination.kind().isTemporary() && !destinations.owns(destination)) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "only the connection that made " + destination + " may consume it");
@@ -233,8 +259,11 @@ public final class SessionConsumers {
     public void browse(int requestId, int browserId, int messages, int bytes) {
         if (messages < 1 || bytes < 1) throw ProtocolException.malformed("a request for nothing");
         Browser browser = browsers.get(browserId);
+        String whyNot = browser == null || browser.isGone() ? null : whyNot(Permission.BROWSE, browser.destination());
         if (browser == null) {
             refuse(requestId, ErrorCode.CONSUMER_UNKNOWN, "the browser is closed");
+        } else if (whyNot != null) {
+            refuse(requestId, ErrorCode.AUTHORIZATION, whyNot);
         } else if (browser.isGone()) {
             refuse(requestId, ErrorCode.INVALID_DESTINATION, "the queue was deleted");
         } else if (browser.browse(messages, bytes) || !output.isWritable()) {
@@ -253,23 +282,55 @@ public final class SessionConsumers {
 
     // ---- ends
 
+    /** Ends the consumers whose user has lost the permission. Their clients can still settle what they have seen. */
+    public void endForbidden() {
+        for (Consumer consumer : List.copyOf(consumers.values())) {
+            if (consumer.isClosed()) continue;
+            String whyNot =
+                    whyNot(Permission.CONSUME, consumer.feed().subscription().destination());
+            if (whyNot == null) continue;
+            selectorTexts.remove(consumer.id());
+            if (detach(consumer) && !consumer.isEmptyHanded()) forbidden.add(consumer.id());
+            else consumers.remove(consumer.id());
+            output.consumerEnded(consumer.id(), ErrorCode.AUTHORIZATION, whyNot);
+            cycle.schedule();
+        }
+    }
+
+    private String whyNot(Permission permission, Destination destination) {
+        try {
+            destinations.require(permission, destination);
+            return null;
+        } catch (ProtocolException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** Takes a consumer from its subscription. Returns false when the subscription has ended with it. */
+    private boolean detach(Consumer consumer) {
+        if (!consumer.isClosed()) count(-1);
+        Feed feed = consumer.feed();
+        feed.detach(consumer);
+        if (feed.subscription().isGone()) return false;
+        if (!feed.subscription().endsWithItsConsumers() || feed.hasConsumers()) return true;
+        room.topology.subscriptions().end(feed.subscription());
+        return false;
+    }
+
     /**
      * Closes a consumer or browser; messages past {@code lastSeen} go back unseen, earlier ones stay until they are settled.
      * The answer also confirms what the consumer has acknowledged.
      */
     public void close(int requestId, int consumerId, long lastSeen) {
-        browsers.remove(consumerId);
+        if (browsers.remove(consumerId) != null) count(-1);
         selectorTexts.remove(consumerId);
         Consumer consumer = find(consumerId);
-        if (consumer == null || consumer.isClosed()) {
+        boolean wasForbidden = forbidden.remove(consumerId);
+        if (consumer == null || consumer.isClosed() && !wasForbidden) {
             output.answered(requestId, Answer.DONE);
             return;
         }
-        Feed feed = consumer.feed();
-        feed.detach(consumer);
-        Subscription subscription = feed.subscription();
-        if (subscription.endsWithItsConsumers() && !feed.hasConsumers()) {
-            room.topology.subscriptions().end(subscription);
+        if (!detach(consumer)) {
             consumers.remove(consumerId);
             output.answered(requestId, Answer.DONE);
         } else {
@@ -287,6 +348,7 @@ public final class SessionConsumers {
 
     public void unsubscribe(int requestId, String name) {
         try {
+            checkMayEnd(true, name);
             room.topology.subscriptions().unsubscribe(client.clientId(), name);
             cycle.doneWhenCommitted(output, requestId);
             cycle.schedule();
@@ -299,18 +361,14 @@ public final class SessionConsumers {
     public void ended() {
         for (Consumer consumer : List.copyOf(consumers.values())) end(consumer);
         consumers.clear();
+        count(-counted);
         browsers.clear();
         selectorTexts.removeAll();
     }
 
     private void end(Consumer consumer) {
         Feed feed = consumer.feed();
-        feed.detach(consumer);
-        Subscription subscription = feed.subscription();
-        if (subscription.endsWithItsConsumers() && !feed.hasConsumers()) {
-            room.topology.subscriptions().end(subscription);
-        }
-        if (subscription.isGone()) return;
+        if (!detach(consumer)) return;
         feed.returnsOwed();
         room.owed.add(() -> {
             room.redeliveries.giveBackAll(consumer);

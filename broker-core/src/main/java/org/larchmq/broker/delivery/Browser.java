@@ -233,4 +233,8 @@ public final class Browser {
             return false; // malformed properties match no selector
         }
     }
+
+    public Destination destination() {
+        return queue.destination();
+    }
 }

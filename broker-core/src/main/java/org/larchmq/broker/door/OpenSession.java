@@ -52,7 +52,7 @@ public final class OpenSession implements BrokerSession {
         this.cycle = rooms.shard().cycle();
         this.log = rooms.shard().log();
         this.share = new BatchShare(client, cycle);
-        this.destinations = rooms.topology().of(client, cycle);
+        this.destinations = rooms.topology().of(client, rooms.guard().enter(client), cycle);
         this.sends = rooms.sends().of(client, destinations);
         this.consumers = rooms.consumers().of(client, destinations);
         this.settlements = new SessionSettlements(rooms.consumers(), consumers, client.output());
@@ -347,6 +347,7 @@ public final class OpenSession implements BrokerSession {
         transactions.ended();
         halves.ended(client);
         destinations.ended();
+        destinations.guard().ended();
         cycle.schedule();
     }
 

@@ -2,6 +2,7 @@ package org.larchmq.broker.door;
 
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.consume.Consumers;
+import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.schedule.Scheduling;
@@ -13,6 +14,7 @@ import org.larchmq.broker.transaction.Transactions;
 /** The rooms that a session has a part in: a new feature that sessions use is one more here. */
 public record Rooms(
         Foundation shard,
+        Guard guard,
         Topology topology,
         Sends sends,
         Consumers consumers,

@@ -208,7 +208,7 @@ public final class Halves {
         if (admission.isScheduleFull(message)) {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, admission.scheduleFull());
         }
-        return null;
+        return destinations.admit(destination, message);
     }
 
     /** Without room for all of them the connection ends, and the first ones are rolled back when the half is due. */

@@ -48,6 +48,15 @@ public final class DestinationPolicy {
         return (T) values.get(setting);
     }
 
+    /** Whether a setting has a value for any destination. Reads all rules. */
+    public boolean isSet(DestinationSetting<?> setting) {
+        if (changesSeen != runTime.changes()) takeOver();
+        for (DestinationRules rules : List.of(configured.rules(), runTimeRules)) {
+            for (var values : rules.values().values()) if (values.containsKey(setting)) return true;
+        }
+        return configured.ofAll().containsKey(setting);
+    }
+
     private void takeOver() {
         runTimeRules = DestinationRules.parse(runTime.values());
         changesSeen = runTime.changes();

@@ -19,11 +19,17 @@ public final class SettingChanges {
     private final RunTimeSettings current;
     private final Journal journal;
     private final DestinationPolicy policy;
+    private Runnable listener;
 
     public SettingChanges(RunTimeSettings current, Journal journal, DestinationPolicy policy) {
         this.current = current;
         this.journal = journal;
         this.policy = policy;
+    }
+
+    /** @param changed told after each change */
+    public void onChange(Runnable changed) {
+        listener = changed;
     }
 
     /** What counts now. */
@@ -53,7 +59,7 @@ public final class SettingChanges {
                     "there are " + MOST + " settings of destinations already; set more with one pattern, or write rules"
                             + " into the configuration file");
         }
-        journal.append(new SettingChanged(pattern, name, value));
+        append(new SettingChanged(pattern, name, value));
     }
 
     /**
@@ -75,7 +81,12 @@ public final class SettingChanges {
                     + String.join(", ", values.keySet()) + "; " + name + " was not");
         }
         for (String each : name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name)) {
-            journal.append(new SettingChanged(pattern, each, ""));
+            append(new SettingChanged(pattern, each, ""));
         }
+    }
+
+    private void append(SettingChanged change) {
+        journal.append(change);
+        if (listener != null) listener.run();
     }
 }

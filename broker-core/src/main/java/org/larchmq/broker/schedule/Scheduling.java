@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
 import org.larchmq.broker.journal.StoredPayload;
@@ -24,6 +27,7 @@ import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -40,8 +44,10 @@ public final class Scheduling {
     private final Foundation shard;
     private final Schedule schedule;
     private final DelayedDelivery delivery;
+    private final Guard guard;
 
-    public Scheduling(Foundation shard, DelayedDelivery delivery) {
+    public Scheduling(Foundation shard, DelayedDelivery delivery, Guard guard) {
+        this.guard = guard;
         this.shard = shard;
         this.schedule = shard.state().schedule();
         this.delivery = delivery;
@@ -75,6 +81,13 @@ public final class Scheduling {
     }
 
     private void answer(Client client, int requestId, ScheduleRequest request) {
+        try {
+            if (request instanceof Cancel cancel) checkMayChange(client, cancel.messages());
+            else if (request instanceof Move move) checkMayChange(client, List.of(move.message()));
+        } catch (ProtocolException e) {
+            client.output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
+            return;
+        }
         Answer answer;
         if (request instanceof Cancel cancel) answer = cancel(cancel.messages());
         else if (request instanceof Move move) answer = move(move.message(), move.deliverAtMillis());
@@ -86,6 +99,16 @@ public final class Scheduling {
     }
 
     // ---- by id
+
+    /** Ids can be guessed from one another, so knowing one is not enough. */
+    private void checkMayChange(Client client, List<MessageId> messages) {
+        if (guard.access() == Access.UNRESTRICTED) return;
+        for (MessageId id : messages) {
+            DelayedPlace place = schedule.find(id.producerId(), id.sequence());
+            Destination destination = place == null ? null : shard.state().destination(place.destinationId());
+            if (destination != null) guard.require(client, Permission.SEND, destination.kind(), destination.name());
+        }
+    }
 
     private Answer cancel(List<MessageId> messages) {
         Map<MessageId, DelayedPlace> waiting = new LinkedHashMap<>();

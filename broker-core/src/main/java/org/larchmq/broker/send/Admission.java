@@ -1,5 +1,6 @@
 package org.larchmq.broker.send;
 
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Schedule;
@@ -59,7 +60,10 @@ public final class Admission {
             output.refused(sendSequence, ErrorCode.LIMIT_REACHED, scheduleFull());
             return null;
         }
-        return found;
+        Answer.Refused refused = destinations.admit(found, message);
+        if (refused == null) return found;
+        output.refused(sendSequence, refused.code(), refused.why());
+        return null;
     }
 
     /** Whether the message has a delivery time, and so many wait for theirs that it cannot be taken. */

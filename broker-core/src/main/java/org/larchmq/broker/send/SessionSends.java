@@ -2,6 +2,7 @@ package org.larchmq.broker.send;
 
 import java.nio.ByteBuffer;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.SessionOutput;
@@ -31,6 +32,7 @@ public final class SessionSends {
     private final CommitLog log;
     private final CommitCycle cycle;
     private LargeUpload upload;
+    private Answer.Refused uploadRefusal; // null when the guard has nothing against the upload
 
     SessionSends(Sends sends, Client client, SessionDestinations destinations) {
         this.sends = sends;
@@ -143,10 +145,15 @@ public final class SessionSends {
     /** Takes part of the body of a large message. */
     public void part(int bodyAt, ByteBuffer buffer, int at, int size) {
         long now = sends.shard.clock().nanoTime();
-        if (bodyAt == 0) replaceUpload(new LargeUpload(log, sends.shard.journal(), state.logPins(), now));
+        if (bodyAt == 0) {
+            replaceUpload(new LargeUpload(log, sends.shard.journal(), state.logPins(), now));
+            uploadRefusal = destinations.guard().whyNoUpload(destinations.temporaries() > 0);
+            if (uploadRefusal != null) upload.giveUp();
+        }
         if (upload == null) throw ProtocolException.malformed("a part of a message whose beginning was not sent");
         upload.add(bodyAt, buffer, at, size, admission.maxMessageBytes());
         upload.touched(now);
+        if (!upload.isRefused()) destinations.guard().charge(0, size);
         sends.keepsLog();
         cycle.schedule();
     }
@@ -166,6 +173,10 @@ public final class SessionSends {
         boolean isAgain = sentSince != BrokerSession.NOT_SENT_BEFORE;
         // first of all: a disk that has no room for the body now says nothing about the first time
         if (isAgain && isAnsweredFromMemory(sendSequence, sentSince, number, head)) return null;
+        if (uploadRefusal != null) {
+            output.refused(sendSequence, uploadRefusal.code(), uploadRefusal.why());
+            return null;
+        }
         if (upload.isRefused()) {
             output.refused(sendSequence, ErrorCode.DISK_FULL, Admission.DISK_FULL);
             return null;

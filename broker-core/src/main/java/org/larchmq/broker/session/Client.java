@@ -1,5 +1,7 @@
 package org.larchmq.broker.session;
 
+import org.larchmq.broker.access.Caller;
+
 /**
  * A client that is logged in, whatever protocol it speaks: who it is, and the way back to it. What it has open belongs to
  * the rooms above. Shard thread only.
@@ -31,7 +33,11 @@ public final class Client {
 
     /** Who has logged in; empty for nobody. */
     public String user() {
-        return login.user();
+        return login.caller().user();
+    }
+
+    public Caller caller() {
+        return login.caller();
     }
 
     /** Empty for none. */

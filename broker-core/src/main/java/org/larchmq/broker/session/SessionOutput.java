@@ -47,13 +47,19 @@ public interface SessionOutput {
     /** Another consumer waits for what this one may not have used; its credit was taken back. */
     void recall(int consumerId);
 
+    /** The broker has ended a consumer. What it holds stays with it until the client closes it or settles that. */
+    default void consumerEnded(int consumerId, ErrorCode code, String why) {}
+
+    /** Tells the client why its connection ends, and closes it. */
+    default void close(ErrorCode code, String why) {}
+
     /** Asks the client whether the local transaction of a half message is committed. It answers with a request, or not. */
     default void check(HalfCheck half) {}
 
     /** From now on so many bytes of messages may be under way; repeating it is harmless. */
     default void sendWindow(int bytes) {}
 
-    /** Nothing more that the client asks is to be done until {@link #goOn}: too much of it waits to be committed. */
+    /** Nothing more that the client asks is to be done until each call was followed by one of {@link #goOn}. */
     default void hold() {}
 
     /** What {@link #hold} has stopped goes on. */

@@ -2,10 +2,13 @@ package org.larchmq.broker.settings;
 
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.Mechanism;
+import org.larchmq.scram.ScramVerifier;
 
 /** Decides who may connect. May answer from any thread; must not block the caller, which is an event loop. */
 @FunctionalInterface
@@ -28,6 +31,16 @@ public interface Authenticator {
     /** Whether clients without a user name are let in, so that the broker must not be reachable from other machines. */
     default boolean letsAnyoneIn() {
         return true;
+    }
+
+    /** Returns how messaging clients may prove their passwords. SCRAM needs {@link #verifierOf}. */
+    default Set<Mechanism> mechanisms() {
+        return Set.of(Mechanism.PLAIN);
+    }
+
+    /** Returns the verifier of a user's password. For an unknown user it is a decoy that looks like a real one. */
+    default ScramVerifier verifierOf(String user) {
+        return ScramVerifier.ofNobody();
     }
 
     /** Returns what those who have logged in may do. */

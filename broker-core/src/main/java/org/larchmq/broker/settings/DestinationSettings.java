@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Units;
 
 /**
  * The table of what can be set per destination, in the order in which it is documented. A new setting is one more line here:
@@ -30,6 +31,17 @@ public final class DestinationSettings {
         /** It stays at the head of its key until an administrator decides. */
         PARK
     }
+
+    /** What happens when a destination is at one of its limits. */
+    public enum WhenFull {
+        /** Senders are refused. */
+        REFUSE,
+        /** A topic's subscription loses its oldest messages. Queues refuse all the same. */
+        DROP_OLDEST
+    }
+
+    /** The value of a limit that is not set. */
+    public static final long NO_LIMIT = Long.MAX_VALUE;
 
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
@@ -63,6 +75,28 @@ public final class DestinationSettings {
             "none",
             "Name of the queue for expired messages; none: they are dropped.",
             text -> text.equals("none") ? Optional.empty() : Optional.of(queueName(text))));
+
+    public static final DestinationSetting<Long> LIMIT_MESSAGES = add(new DestinationSetting<>(
+            "limit.messages",
+            "none",
+            "Unsettled messages that a queue, or one subscription of a topic, may have.",
+            text -> text.equals("none") ? NO_LIMIT : wholeNumber(text, 1, 999_999_999)));
+    public static final DestinationSetting<Long> LIMIT_BYTES = add(new DestinationSetting<>(
+            "limit.bytes",
+            "none",
+            "Size of these messages together, for example 512MiB.",
+            text -> text.equals("none") ? NO_LIMIT : positive(Units.sizeBytes(text))));
+    public static final DestinationSetting<Long> LIMIT_AGE = add(new DestinationSetting<>(
+            "limit.age",
+            "none",
+            "Age that the oldest of these messages may have, for example 12h.",
+            text -> text.equals("none") ? NO_LIMIT : positive(Units.durationMillis(text))));
+    public static final DestinationSetting<WhenFull> WHEN_FULL = add(new DestinationSetting<>(
+            "limit.whenFull",
+            "refuse",
+            "refuse: senders are slowed near a limit and refused at it; drop-oldest: a topic's subscription loses its"
+                    + " oldest messages instead. Queues always refuse.",
+            text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST)));
 
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
@@ -108,6 +142,11 @@ public final class DestinationSettings {
             if (number >= lowest && number <= highest) return number;
         }
         throw new IllegalArgumentException("must be a whole number from " + lowest + " to " + highest);
+    }
+
+    private static long positive(long value) {
+        if (value > 0) return value;
+        throw new IllegalArgumentException("must be above 0, or none");
     }
 
     private static String queueName(String text) {

@@ -1,5 +1,7 @@
 package org.larchmq.broker.shard;
 
+import org.larchmq.broker.state.ShardState;
+
 /** The broker around a shard. Called on the shard's loop. */
 public interface Host {
     /** The shard cannot go on: the log failed, or an invariant broke. Told once. */
@@ -7,4 +9,7 @@ public interface Host {
 
     /** Says for people what the broker is doing. */
     String status();
+
+    /** A replica has opened its store. The state is read-only, and current until the next call. */
+    default void opened(ShardState state) {}
 }

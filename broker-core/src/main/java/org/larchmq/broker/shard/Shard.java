@@ -2,7 +2,9 @@ package org.larchmq.broker.shard;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.AdaptiveFlusher;
 import org.larchmq.broker.commit.BatchWriter;
 import org.larchmq.broker.commit.CommitCycle;
@@ -17,9 +19,12 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.LargeBodies;
 import org.larchmq.broker.delivery.Redeliveries;
 import org.larchmq.broker.delivery.RedeliveryRules;
+import org.larchmq.broker.door.AccessReview;
 import org.larchmq.broker.door.Door;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.guard.Guard;
+import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.SettingChanges;
@@ -78,6 +83,8 @@ public final class Shard {
     private final CleanStop cleanStop;
     private final Budgets budgets;
     private final Door door;
+    private final Backlogs backlogs;
+    private final AccessReview review;
     private volatile boolean stopped;
 
     /** @param checkpointer takes the checkpoints of this store, perhaps since before this shard led */
@@ -120,7 +127,10 @@ public final class Shard {
                 settings.limits().maxMessageBytes(),
                 store.logSettings().maxEntryBytes());
         Sessions sessions = new Sessions();
+        this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         Rooms rooms = rooms(topology(destinations), admission);
+        rooms.settings().onChange(backlogs::settingsChanged);
+        this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
         rooms.sends().onKeepingLog(idle::watch);
@@ -153,8 +163,10 @@ public final class Shard {
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
+        Guard guard = new Guard(core, settings.authenticator().access(), backlogs);
         return new Rooms(
                 core,
+                guard,
                 topology,
                 new Sends(core, admission, writer, delayed),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
@@ -162,7 +174,7 @@ public final class Shard {
                 new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed)),
                 new Halves(core, settings.transactional(), admission, delayed, redeliveryRules),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
-                new Scheduling(core, delayed));
+                new Scheduling(core, delayed, guard));
     }
 
     /** Goes on with what recovery found. First of all. */
@@ -171,11 +183,24 @@ public final class Shard {
         delayed.start();
         halves.begin();
         expiry.begin();
+        backlogs.look();
+        review.begin();
     }
 
     /** Where protocols come in. */
     public BrokerDoor door() {
         return door;
+    }
+
+    /**
+     * Writes the users and roles of a cluster to its log.
+     *
+     * @throws org.larchmq.store.io.StoreException when the log has no room
+     */
+    public void store(AccessRules rules, Runnable whenCommitted) {
+        cycle.schedule();
+        RuleRecords.changes(state.settings().access(), rules).forEach(core.journal()::append);
+        cycle.whenCommitted(null, whenCommitted);
     }
 
     // ---- to look at
@@ -265,6 +290,11 @@ public final class Shard {
     /** Whether the shard takes nothing any more: it has failed or was stopped. Any thread. */
     public boolean isDown() {
         return cycle.isDown();
+    }
+
+    /** Whether nothing more may be written: the shard is stopping, or down. */
+    public boolean isEnding() {
+        return cycle.isEnding();
     }
 
     /** Whether it was stopped in order. Any thread. */

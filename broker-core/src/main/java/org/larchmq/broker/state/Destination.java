@@ -21,6 +21,7 @@ public final class Destination {
     private int durableSubscriptions;
     private int noLocalSubscriptions;
     private int delayedMessages;
+    private long droppedMessages;
     private boolean changedSinceCheckpoint = true;
 
     Destination(int id, DestinationKind kind, String name) {
@@ -106,6 +107,15 @@ public final class Destination {
 
     void addDelayed(int messages) {
         delayedMessages += messages;
+    }
+
+    /** Messages that its subscriptions have lost to a limit since this broker began to serve. */
+    public long droppedMessages() {
+        return droppedMessages;
+    }
+
+    public void countDropped(int messages) {
+        droppedMessages += messages;
     }
 
     /** True for the first change since the last checkpoint. */

@@ -25,6 +25,7 @@ public final class RunTimeSettings implements StatePart {
     private static final int LEAST_BYTES = 6;
 
     private final Map<String, Map<String, String>> values = new TreeMap<>();
+    private final AccessRecords access = new AccessRecords();
     private int size;
     private long changes;
     private long written;
@@ -32,6 +33,11 @@ public final class RunTimeSettings implements StatePart {
     /** The values by pattern and setting. Read-only. */
     public Map<String, Map<String, String>> values() {
         return Collections.unmodifiableMap(values);
+    }
+
+    /** What was set about users; a part of the state with its own record. */
+    public AccessRecords access() {
+        return access;
     }
 
     /** Number of values. */
@@ -45,8 +51,9 @@ public final class RunTimeSettings implements StatePart {
     }
 
     void apply(SettingEntry entry) {
-        if (!(entry instanceof SettingChanged changed)) throw ShardState.noRule(entry);
-        put(changed.pattern(), changed.setting(), changed.value());
+        if (entry instanceof SettingChanged changed) put(changed.pattern(), changed.setting(), changed.value());
+        else if (entry instanceof SettingEntry.AccessChanged changed) access.apply(changed);
+        else throw ShardState.noRule(entry);
     }
 
     private void put(String pattern, String setting, String value) {

@@ -72,8 +72,9 @@ public final class ShardState implements StateMachine {
         this.forwards = new Forwards(directory, queues, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, messages, cursors, duplicates);
         this.inMemory = new MemoryMessages(queues, duplicates);
-        this.parts =
-                List.of(epochs, openTransactions, duplicates, branches, topology, settings, schedule, halves, large);
+        StatePart access = settings.access();
+        this.parts = List.of(
+                epochs, openTransactions, duplicates, branches, topology, settings, access, schedule, halves, large);
     }
 
     // ---- changes
@@ -119,8 +120,7 @@ public final class ShardState implements StateMachine {
 
     private void readSnapshot(ShardEntry.SnapshotPart part) {
         if (skipSnapshots) return;
-        boolean isEmpty =
-                topology.isNew() && epochs.epoch() == 0; // a log begins with an epoch, or with a head that names one
+        boolean isEmpty = topology.isNew() && epochs.epoch() == 0; // a log begins with an epoch, or a head with one
         if (part.first()) snapshot = isEmpty ? new SnapshotReader(this) : null;
         if (snapshot != null) snapshot.read(part);
     }

@@ -30,11 +30,7 @@ public final class Destinations {
     public Destination open(DestinationKind kind, String name) {
         Destination existing = state.find(kind.isTopic(), Names.checkName(name));
         if (existing != null) return existing;
-        if (kind.isTemporary()) {
-            throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION,
-                    "the temporary destination '" + name + "' does not exist (any more): it ends with its connection");
-        }
+        if (kind.isTemporary()) throw noTemporary(name);
         if (!settings.destinations().createOnFirstUse()) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
@@ -43,6 +39,12 @@ public final class Destinations {
         }
         checkCount();
         return create(kind, name);
+    }
+
+    static ProtocolException noTemporary(String name) {
+        return new ProtocolException(
+                ErrorCode.INVALID_DESTINATION,
+                "the temporary destination '" + name + "' does not exist (any more): it ends with its connection");
     }
 
     private Destination create(DestinationKind kind, String name) {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.state.Destination;
@@ -14,6 +17,8 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 
 /**
@@ -30,16 +35,19 @@ public final class SessionDestinations {
     private static final int FEW = 64;
 
     private final Client client;
+    private final SessionGuard guard;
     private final Topology topology;
     private final ShardState state;
     private final CommitCycle cycle;
-    private final Map<Integer, Destination> opened = new HashMap<>(4);
+    private final Map<Integer, SessionGuard.SendPermit> opened = new HashMap<>(4);
     private final Set<Destination> temporary = new LinkedHashSet<>(0);
     private int openedBeforeLookingForGone = FEW;
     private Destination lastOpened;
+    private SessionGuard.SendPermit lastPermit;
 
-    SessionDestinations(Client client, Topology topology, ShardState state, CommitCycle cycle) {
+    SessionDestinations(Client client, SessionGuard guard, Topology topology, ShardState state, CommitCycle cycle) {
         this.client = client;
+        this.guard = guard;
         this.topology = topology;
         this.state = state;
         this.cycle = cycle;
@@ -48,8 +56,53 @@ public final class SessionDestinations {
 
     /** The destination that the session has opened under a number; null when it has not, or there is none any more. */
     public Destination find(int number) {
-        if (lastOpened == null || lastOpened.id() != number) lastOpened = opened.get(number);
+        if (lastOpened == null || lastOpened.id() != number) {
+            lastPermit = opened.get(number);
+            lastOpened = lastPermit == null ? null : lastPermit.destination();
+        }
         return lastOpened != null && state.destination(number) == lastOpened ? lastOpened : null;
+    }
+
+    /** Checks a message against permissions and limits. Returns why it is refused; null when it is taken. */
+    public Answer.Refused admit(Destination found, MessageRef message) {
+        return (found == lastOpened ? lastPermit : opened.get(found.id())).admit(message);
+    }
+
+    /** Checks what the session does. */
+    public SessionGuard guard() {
+        return guard;
+    }
+
+    /** @throws ProtocolException AUTHORIZATION unless the user has the permission, or the session owns the destination */
+    public void require(Permission permission, Destination destination) {
+        if (!owns(destination)) guard.require(permission, destination.kind(), destination.name());
+    }
+
+    /**
+     * Returns a destination that the session wants to use, and creates it when it is missing. The permission is checked
+     * first, so that a refusal neither creates the destination nor tells whether it exists.
+     *
+     * @throws ProtocolException when the user may not, or there is no such destination
+     */
+    public Destination resolve(Permission use, DestinationKind kind, String name) {
+        Destination existing = state.find(kind.isTopic(), Names.checkName(name));
+        if (existing != null
+                && (!kind.isTemporary() || existing.kind().isTemporary() || guard.allows(use, existing.kind(), name))) {
+            // only its owner can receive from a temporary destination, which no permission changes
+            if (use == Permission.SEND || !existing.kind().isTemporary()) require(use, existing);
+            return existing;
+        }
+        if (kind.isTemporary()) throw Destinations.noTemporary(name);
+        guard.require(use, kind, name);
+        checkMayCreate(kind, name);
+        Destination created = topology.destinations().open(kind, name);
+        guard.created(created);
+        return created;
+    }
+
+    private void checkMayCreate(DestinationKind kind, String name) {
+        guard.require(Permission.CREATE, kind, name);
+        guard.checkRoom(UserLimit.DESTINATIONS);
     }
 
     /** Says why {@link #find} found nothing. */
@@ -69,25 +122,32 @@ public final class SessionDestinations {
     // ---- requests
 
     public void open(int requestId, DestinationKind kind, String name) {
-        boolean isNewTemporary = kind.isTemporary() && name.isEmpty();
-        answerWith(
-                requestId,
-                () -> isNewTemporary
-                        ? own(topology.temporaries().create(kind, client, temporary.size()))
-                        : topology.destinations().open(kind, name));
+        answerWith(requestId, () -> {
+            if (!kind.isTemporary() || !name.isEmpty()) return resolve(useOf(kind, name), kind, name);
+            checkMayCreate(kind, name);
+            return own(topology.temporaries().create(kind, client, temporary.size()));
+        });
+    }
+
+    /** A destination is opened in order to send to it, to create it or to delete it. */
+    private Permission useOf(DestinationKind kind, String name) {
+        if (kind.isTemporary() || guard.allows(Permission.SEND, kind, name)) return Permission.SEND;
+        if (guard.allows(Permission.CREATE, kind, name)) return Permission.CREATE;
+        return guard.allows(Permission.DELETE, kind, name) ? Permission.DELETE : Permission.SEND;
     }
 
     public void restore(int requestId, DestinationKind kind, String name) {
         answerWith(requestId, () -> {
             Destination existing = state.find(kind.isTopic(), name);
-            return existing != null && owns(existing)
-                    ? existing
-                    : own(topology.temporaries().restore(kind, name, client, temporary.size()));
+            if (existing != null && owns(existing)) return existing;
+            checkMayCreate(kind, Names.checkName(name));
+            return own(topology.temporaries().restore(kind, name, client, temporary.size()));
         });
     }
 
     private Destination own(Destination made) {
         temporary.add(made);
+        guard.count(UserLimit.DESTINATIONS, 1);
         return made;
     }
 
@@ -103,7 +163,7 @@ public final class SessionDestinations {
     }
 
     private void remember(Destination destination) {
-        opened.put(destination.id(), destination);
+        opened.put(destination.id(), guard.permitFor(destination, owns(destination)));
         if (opened.size() < openedBeforeLookingForGone) return;
         opened.keySet().removeIf(number -> state.destination(number) == null);
         openedBeforeLookingForGone = Math.max(FEW, 2 * opened.size());
@@ -127,11 +187,13 @@ public final class SessionDestinations {
                 client.output().answered(requestId, Answer.DONE);
                 return;
             }
+            require(Permission.DELETE, destination);
             DestinationRemoval removal = topology.removal();
             removal.checkUnused(destination);
             removal.checkEmpty(destination);
             removal.checkNotOpenElsewhere(this, destination);
             removal.delete(destination);
+            guard.audit(Permission.DELETE, destination);
             cycle.doneWhenCommitted(client.output(), requestId);
             cycle.schedule();
         } catch (ProtocolException e) {
@@ -150,6 +212,7 @@ public final class SessionDestinations {
             }
         }
         temporary.remove(destination);
+        guard.count(UserLimit.DESTINATIONS, -1);
         topology.temporaries().delete(destination, client);
     }
 
@@ -157,6 +220,7 @@ public final class SessionDestinations {
     public void ended() {
         for (Destination destination : List.copyOf(temporary))
             topology.temporaries().delete(destination, client);
+        guard.count(UserLimit.DESTINATIONS, -temporary.size());
         temporary.clear();
         topology.removal().left(this);
     }

@@ -2,6 +2,7 @@ package org.larchmq.broker.topology;
 
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.ShardState;
@@ -32,8 +33,8 @@ public final class Topology {
     }
 
     /** What a new session opens. */
-    public SessionDestinations of(Client client, CommitCycle cycle) {
-        return new SessionDestinations(client, this, state, cycle);
+    public SessionDestinations of(Client client, SessionGuard guard, CommitCycle cycle) {
+        return new SessionDestinations(client, guard, this, state, cycle);
     }
 
     public Destinations destinations() {

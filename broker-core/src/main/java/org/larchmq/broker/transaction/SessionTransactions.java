@@ -185,7 +185,8 @@ public final class SessionTransactions {
     }
 
     private Answer.Refused wrong(int number, MessageRef message, int index) {
-        if (destinations.find(number) == null) {
+        Destination destination = destinations.find(number);
+        if (destination == null) {
             return new Answer.Refused(
                     ErrorCode.INVALID_DESTINATION,
                     "the message at index " + index + ": its destination does not exist any more, or was not opened on"
@@ -199,7 +200,7 @@ public final class SessionTransactions {
         if (room.admission.isScheduleFull(message)) {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, room.admission.scheduleFull());
         }
-        return null;
+        return destinations.admit(destination, message);
     }
 
     /** Whether the entry of a commit can hold what the transaction did. */

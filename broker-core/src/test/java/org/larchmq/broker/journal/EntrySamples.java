@@ -134,6 +134,7 @@ public final class EntrySamples {
                 new MessageForwarded(7, 7, 9, 47, new Detour(8, Detour.IN_MEMORY, 9, trail().again()), message(0, 4)),
                 new SettingChanged("queue://größe.>", "redelivery.delays", "0, 1s"),
                 new SettingChanged("topic://a", "ordering", ""),
+                new SettingEntry.AccessChanged("rules/role/shop", "shop\nsend orders.#"),
                 new ClusterChanged(
                         -3,
                         1,

@@ -164,6 +164,7 @@ final class Life {
     // ---- steps of the quorum
 
     void begin() {
+        host.opened(store.state());
         step(() -> quorum.tick(now.getAsLong()));
     }
 

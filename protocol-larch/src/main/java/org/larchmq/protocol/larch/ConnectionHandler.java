@@ -8,7 +8,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -22,6 +24,7 @@ import org.larchmq.protocol.net.Unread;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.LoginFrames;
 import org.larchmq.wire.Protocol;
 import org.larchmq.wire.RedirectFrame;
 import org.slf4j.Logger;
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
  * | stage         | ends with                                                 |
  * | EXPECTS_HELLO | HELLO: {@link Handshake} goes on                          |
  * | LOGGING_IN    | WELCOME; what is read meanwhile waits, and must be little |
+ * | CHALLENGED    | AUTH: back to LOGGING_IN                                  |
  * | OPEN          | the end of the connection                                 |
  * | CLOSED        | reached from every other stage: by FATAL, or without word |
  * </pre>
@@ -49,6 +53,7 @@ final class ConnectionHandler extends LastHandler {
     private enum Stage {
         EXPECTS_HELLO,
         LOGGING_IN,
+        CHALLENGED,
         OPEN,
         CLOSED
     }
@@ -66,6 +71,7 @@ final class ConnectionHandler extends LastHandler {
     private int maxFrameBytes = Protocol.MAX_HANDSHAKE_FRAME_BYTES;
     private ScheduledFuture<?> handshakeTimeout;
     private volatile long lastReadNanos = System.nanoTime();
+    private Consumer<String> challenger;
     private ClientIdentity identity;
     private long connectionId;
     private boolean counted;
@@ -117,6 +123,7 @@ final class ConnectionHandler extends LastHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == TlsGate.WITHOUT_TLS) fatal(ErrorCode.PROTOCOL, Strangers.WITHOUT_TLS);
+        else if (event instanceof Answer.Refused last) fatal(last.code(), last.why());
     }
 
     // ---- reading
@@ -223,7 +230,12 @@ final class ConnectionHandler extends LastHandler {
             }
             Frames.Hello hello = Frames.Hello.decode(new ByteReader().reset(bytes, from, to));
             stage = Stage.LOGGING_IN;
-            beginInTurn(new Handshake(endpoint, this, hello));
+            beginInTurn(new Handshake(endpoint, this, hello, Origin.of(context.channel())));
+        } else if (stage == Stage.CHALLENGED) {
+            if (type != FrameType.AUTH)
+                throw ProtocolException.malformed("a challenge is answered by AUTH, not " + type);
+            stage = Stage.LOGGING_IN;
+            challenger.accept(LoginFrames.decode(new ByteReader().reset(bytes, from, to)));
         } else if (type == FrameType.HELLO) {
             throw new ProtocolException(ErrorCode.PROTOCOL, "a second HELLO");
         } else if (endpoint.isShardThread()) {
@@ -269,7 +281,7 @@ final class ConnectionHandler extends LastHandler {
     }
 
     private void readOn() {
-        boolean mayRead = stage == Stage.OPEN || stage == Stage.EXPECTS_HELLO;
+        boolean mayRead = stage != Stage.LOGGING_IN && stage != Stage.CLOSED;
         if (!mayRead || shardSide.isBackedUp() || shardSide.isFull()) return;
         ByteBuf waiting = leftOver;
         leftOver = null;
@@ -313,6 +325,13 @@ final class ConnectionHandler extends LastHandler {
                 fatal(refused.code(), refused.getMessage());
             }
         });
+    }
+
+    /** Sends a challenge. @param answered takes the client's answer; null when none is expected */
+    void challenge(String text, Consumer<String> answered) {
+        challenger = answered;
+        if (answered != null) stage = Stage.CHALLENGED;
+        write(LoginFrames.encode(FrameType.CHALLENGE, text));
     }
 
     /** Who the client is. Returns the connection that it had before; null for none. */

@@ -47,7 +47,7 @@ final class ConnectionLink implements SessionOutput {
     private volatile long takenBytes;
     private final Runnable drained;
     private volatile boolean isBackedUp;
-    private volatile boolean isHeld;
+    private volatile int holds;
     private volatile boolean isPaused;
     private int refusals;
     private final MessageBodies bodies;
@@ -97,13 +97,12 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public void hold() {
-        isHeld = true;
+        holds++;
     }
 
     @Override
     public void goOn() {
-        isHeld = false;
-        drained.run();
+        if (--holds == 0) drained.run();
     }
 
     /**
@@ -111,7 +110,7 @@ final class ConnectionLink implements SessionOutput {
      * approximate on others.
      */
     boolean isBackedUp() {
-        if (isHeld || isPaused) return true;
+        if (holds > 0 || isPaused) return true;
         if (out.size() + unwrittenBytes.get() > MAX_WAITING_BYTES) {
             isBackedUp = true;
             if (out.size() + unwrittenBytes.get() < MAX_WAITING_BYTES / 2) isBackedUp = false; // taken just now
@@ -275,9 +274,7 @@ final class ConnectionLink implements SessionOutput {
     public void refused(long sendSequence, ErrorCode code, String why) {
         int mark = begin(FrameType.SEND_FAILED);
         out.putLong(sendSequence);
-        out.putShort(code.number());
-        out.putString(why);
-        out.endFrame(mark);
+        out.endWithError(mark, code, why);
         if (++refusals % REFUSALS_PER_PAUSE == 0) pause();
     }
 
@@ -315,6 +312,18 @@ final class ConnectionLink implements SessionOutput {
         int mark = begin(FrameType.RECALL);
         out.putInt(consumerId);
         out.endFrame(mark);
+    }
+
+    @Override
+    public void consumerEnded(int consumerId, ErrorCode code, String why) {
+        int mark = begin(FrameType.CONSUMER_ENDED);
+        out.putInt(consumerId);
+        out.endWithError(mark, code, why);
+    }
+
+    @Override
+    public void close(ErrorCode code, String why) {
+        channel.pipeline().fireUserEventTriggered(new Answer.Refused(code, why));
     }
 
     @Override

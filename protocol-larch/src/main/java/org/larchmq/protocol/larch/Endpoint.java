@@ -5,16 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
-import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.Listener;
@@ -33,7 +29,7 @@ public final class Endpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
 
     private final BrokerSettings.Network settings;
-    private final Authenticator authenticator;
+    private final Logins logins;
     private final About about;
     private final EventLoop shardLoop;
     private final NextTurn nextTurn;
@@ -72,7 +68,7 @@ public final class Endpoint implements AutoCloseable {
             long memoryBytes,
             Consumer<RuntimeException> failures) {
         this.settings = settings.network();
-        this.authenticator = settings.authenticator();
+        this.logins = Logins.of(settings);
         this.about = about;
         this.listeners = List.copyOf(listeners);
         this.shardLoop = shardLoop;
@@ -190,17 +186,8 @@ public final class Endpoint implements AutoCloseable {
                         + " connections, which is network.maxConnections; close some or raise it";
     }
 
-    /**
-     * Begins to find out whether a client is let in.
-     *
-     * @param then told so, or what kept it from being decided
-     * @return to be cancelled when nobody waits for it any more
-     */
-    Future<Boolean> authenticate(String user, String password, BiConsumer<Boolean, Throwable> then) {
-        CompletableFuture<Boolean> decision =
-                authenticator.authenticate(user, password).toCompletableFuture();
-        decision.whenComplete(then);
-        return decision;
+    Logins logins() {
+        return logins;
     }
 
     boolean isShardThread() {

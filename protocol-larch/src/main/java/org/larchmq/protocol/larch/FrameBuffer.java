@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 
 /**
@@ -133,5 +134,12 @@ final class FrameBuffer {
     private void use(ByteBuf chosen) {
         buffer = chosen;
         memory = chosen.nioBuffer(0, chosen.capacity());
+    }
+
+    /** Ends a frame whose last fields are an error code and its text. */
+    void endWithError(int mark, ErrorCode code, String why) {
+        putShort(code.number());
+        putString(why);
+        endFrame(mark);
     }
 }

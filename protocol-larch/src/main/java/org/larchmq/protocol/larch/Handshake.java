@@ -1,11 +1,8 @@
 package org.larchmq.protocol.larch;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
+import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Login;
-import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.wire.ClientIdentity;
@@ -22,8 +19,11 @@ final class Handshake {
     private final Endpoint endpoint;
     private final ConnectionHandler connection;
     private final Frames.Hello hello;
+    private final Origin origin;
+    private volatile Caller caller; // null until the client has proved who it is
 
-    Handshake(Endpoint endpoint, ConnectionHandler connection, Frames.Hello hello) {
+    Handshake(Endpoint endpoint, ConnectionHandler connection, Frames.Hello hello, Origin origin) {
+        this.origin = origin;
         this.endpoint = endpoint;
         this.connection = connection;
         this.hello = hello;
@@ -32,30 +32,21 @@ final class Handshake {
     /** Nothing more of the connection is read until it is decided. */
     void begin() {
         Names.checkClientId(hello.clientId());
-        Future<Boolean> decision = endpoint.authenticate(
-                hello.user(),
-                hello.password(),
-                (accepted, failure) -> connection.execute(() -> authenticated(accepted, failure)));
-        if (!decision.isDone()) connection.whenClosed(() -> decision.cancel(false));
+        if (hello.user().length() > Names.MAX_NAME_BYTES)
+            throw ProtocolException.malformed("the user name is too long");
+        // Only the broker that serves knows the users for sure, and a client takes a refused login as final.
+        if (hello.user().isEmpty() && origin.certificate() == null) authenticate();
+        else endpoint.onShard(() -> endpoint.reception().receive(this));
     }
 
-    private void authenticated(Boolean accepted, Throwable failure) {
+    private void authenticate() {
         if (!connection.isLoggingIn()) return;
-        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (reason instanceof RejectedExecutionException) {
-            throw new ProtocolException(ErrorCode.LIMIT_REACHED, reason.getMessage());
-        }
-        if (failure != null) {
-            throw new ProtocolException(
-                    ErrorCode.INTERNAL, "the broker could not check the password; its log says why");
-        }
-        if (!Boolean.TRUE.equals(accepted)) {
-            throw new ProtocolException(
-                    ErrorCode.AUTHENTICATION,
-                    hello.user().isEmpty()
-                            ? "the broker does not take connections without a user name"
-                            : "user '" + hello.user() + "' or the password is not accepted");
-        }
+        new Authentication(endpoint.logins(), connection, origin, this::authenticated)
+                .begin(hello.user(), hello.password());
+    }
+
+    private void authenticated(Caller who) {
+        caller = who;
         ClientIdentity identity = new ClientIdentity(hello.user(), hello.secret());
         ConnectionHandler earlier = connection.identify(identity, hello.connectionId());
         if (earlier != null) earlier.replaced();
@@ -71,10 +62,14 @@ final class Handshake {
 
     /** This broker serves. On the shard's loop; frames are taken only when the broker knows the session. */
     void connect(Serving.Here here) {
+        if (caller == null) {
+            connection.execute(this::authenticate);
+            return;
+        }
         BrokerDoor door = here.door();
         if (!hello.clientId().isEmpty()) connection.clientId().take(door.clientIds(), hello.clientId());
         ClientIdentity identity = connection.identity();
-        Login login = new Login(hello.user(), hello.clientId(), identity.owner(), connection.toString());
+        Login login = new Login(caller, hello.clientId(), identity.owner(), connection.toString());
         ConnectionLink link = connection.newLink(door);
         int compressions = endpoint.settings().compression();
         connection.shardSide().open(link, new LarchSession(door.open(login, link), identity, compressions), door);

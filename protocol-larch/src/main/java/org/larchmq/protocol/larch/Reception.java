@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows who serves clients. Those that have logged in are let in here or sent on; while nobody serves they wait. On the
+ * Knows who serves clients. Those that log in are let in here or sent on; while nobody serves they wait. On the
  * shard's loop.
  */
 final class Reception {
@@ -34,7 +34,7 @@ final class Reception {
         }
     }
 
-    /** The client is who it says. */
+    /** Lets a login go on when this broker serves. */
     void receive(Handshake login) {
         ConnectionHandler connection = login.connection();
         if (serving instanceof Serving.Nobody) {

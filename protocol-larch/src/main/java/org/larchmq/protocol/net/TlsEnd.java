@@ -1,5 +1,6 @@
 package org.larchmq.protocol.net;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -91,7 +92,7 @@ public final class TlsEnd implements AutoCloseable {
     }
 
     /** Makes what encrypts one connection that a client has made. */
-    SslHandler accepting() {
+    SslHandler accepting(Channel channel) {
         SSLEngine engine = files.last().context().createSSLEngine();
         engine.setUseClientMode(false);
         var parameters = engine.getSSLParameters();
@@ -101,7 +102,12 @@ public final class TlsEnd implements AutoCloseable {
         if (clients == ClientCertificates.ASKED) parameters.setWantClientAuth(true);
         if (clients == ClientCertificates.REQUIRED) parameters.setNeedClientAuth(true);
         engine.setSSLParameters(parameters);
-        SslHandler handler = new SslHandler(engine, thread);
+        // peers that begin handshakes and leave would otherwise fill the queue faster than it is worked off
+        SslHandler handler = new MeteredSslHandler(
+                engine,
+                task -> thread.execute(() -> {
+                    if (channel.isActive()) task.run();
+                }));
         handler.setHandshakeTimeoutMillis(0); // the connection has a timeout of its own until the client has logged in
         handler.setCloseNotifyFlushTimeoutMillis(GOODBYE_MILLIS);
         return handler;

@@ -21,6 +21,8 @@ final class Commands {
             "keys",
             "config",
             "user",
+            "role",
+            "permission",
             "tls",
             "verify",
             "repair",
@@ -56,6 +58,8 @@ final class Commands {
             case "keys" -> Optional.of(new KeysCommand());
             case "config" -> Optional.of(new ConfigCommand());
             case "user" -> Optional.of(new UserCommand());
+            case "role" -> Optional.of(new RoleCommand());
+            case "permission" -> Optional.of(new PermissionCommand());
             case "tls" ->
                 Optional.of(GroupCommand.empty(name, "Make certificates for trying out.")
                         .addSubcommand("self-signed", new SelfSignedCommand()));

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code larchmq queue}, {@code topic}, {@code subscription}, {@code consumer}, {@code connection} and {@code dead}. */
 @Command(mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
-final class GroupCommand implements Runnable {
+class GroupCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 

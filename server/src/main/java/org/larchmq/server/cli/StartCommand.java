@@ -8,7 +8,7 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.process.BrokerProcess;
 import org.larchmq.server.security.LocalSecret;
-import org.larchmq.server.security.PasswordAuthenticator;
+import org.larchmq.server.security.Security;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,8 +41,8 @@ final class StartCommand implements Callable<Integer> {
         Optional<ClusterSettings> member = cluster.of(configuration);
         data.usable();
         LocalSecret secret = LocalSecret.random();
-        try (PasswordAuthenticator authenticator = new PasswordAuthenticator(
-                configuration.anonymousAllowed(), secret, configuration.usersFile(data.directory()))) {
+        try (Security authenticator =
+                new Security(configuration.security(data.directory()), secret, member.isPresent())) {
             BrokerSettings broker = configuration.brokerSettings(data.directory(), authenticator);
             StartReport.log(configuration, broker, configuration.usersFile(data.directory()));
             return new BrokerProcess(

@@ -1,15 +1,17 @@
 package org.larchmq.server.cli;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Role;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.config.Origin;
-import org.larchmq.server.security.Users;
-import org.larchmq.server.security.UsersFileException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,8 @@ final class StartReport {
     static void log(Configuration configuration, BrokerSettings settings, Path usersFile) {
         logProcess();
         logDurability(settings);
-        logUsers(configuration, usersFile);
+        if (configuration.cluster(true).isEmpty()) logUsers(configuration, settings, usersFile);
+        else LOG.info("Users and permissions are in the cluster's log; a new cluster begins with {}", usersFile);
         LOG.info(
                 "Limits: {}",
                 text(
@@ -62,14 +65,11 @@ final class StartReport {
         }
     }
 
-    private static void logUsers(Configuration configuration, Path usersFile) {
-        int users;
-        try {
-            users = Users.read(usersFile).byName().size();
-        } catch (UsersFileException e) {
-            LOG.warn("The users in {} cannot be counted: {}", usersFile, e.toString());
-            return;
-        }
+    private static void logUsers(Configuration configuration, BrokerSettings settings, Path usersFile) {
+        AccessRules rules = settings.authenticator().access().rules();
+        int users = rules.users().size();
+        List<Grant> local = rules.role(Role.LOOPBACK).grants();
+        if (!local.isEmpty()) LOG.info("Every client on this machine has {} (role loopback)", local);
         if (configuration.anonymousAllowed()) {
             LOG.info(
                     "{} users in {}; clients that give no user name are let in too (security.anonymous=true)",

@@ -5,61 +5,66 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
-import org.larchmq.server.security.PasswordHash;
-import org.larchmq.server.security.Users;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.UserLimit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "user",
         description = {
-            "Add, remove or list the users of a broker.",
-            "A running broker takes changes for new connections within a second."
+            "Add, change, remove or list the users of a broker.",
+            "A change is in force within a second, for open connections too."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {UserCommand.Add.class, UserCommand.Remove.class, UserCommand.ListUsers.class})
-final class UserCommand implements Runnable {
+        subcommands = {
+            UserCommand.Add.class,
+            UserCommand.Change.class,
+            UserCommand.Remove.class,
+            UserCommand.ListUsers.class
+        })
+final class UserCommand extends GroupCommand {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    @Spec
-    private CommandSpec spec;
+    /** The options that say what a user has. */
+    private abstract static class WithFields extends RulesCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
+        String name;
 
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of add, remove and list is missing");
-    }
+        @Option(
+                names = "--roles",
+                paramLabel = "ROLE,...",
+                description = "All roles of the user, in place of the present ones; '' for none.")
+        private String roles;
 
-    /** What the three have in common: the file, and how to say what was done. */
-    private abstract static class OnUsersFile implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
+        @Option(
+                names = "--limit",
+                paramLabel = "NAME=VALUE",
+                description =
+                        "connections, consumers, destinations, messagesPerSecond or bytesPerSecond; none removes it.")
+        private Map<String, String> limits = new LinkedHashMap<>();
 
-        @Mixin
-        private DataOption data;
-
-        @Mixin
-        private SettingOptions settings;
-
-        @Override
-        public final Integer call() throws IOException {
-            Path file = settings.load().usersFile(data.usable());
-            run(file, Users.read(file));
-            return ExitCodes.OK;
+        /** Null when they are to stay as they are. */
+        final List<String> roles() {
+            if (roles == null) return null;
+            return roles.isBlank() ? List.of() : List.of(roles.split(" *, *"));
         }
 
-        abstract void run(Path file, Users users) throws IOException;
-
-        final void say(String line) {
-            spec.commandLine().getOut().println(line);
+        final Map<UserLimit, Long> limits() {
+            Map<UserLimit, Long> parsed = new EnumMap<>(UserLimit.class);
+            limits.forEach((key, value) ->
+                    parsed.put(UserLimit.parse(key), UserLimit.parse(key).read(value)));
+            return parsed;
         }
     }
 
@@ -70,55 +75,83 @@ final class UserCommand implements Runnable {
                 "The password is asked for, or read as one line from standard input when that is not a terminal."
             },
             mixinStandardHelpOptions = true)
-    static final class Add extends OnUsersFile {
-        @Parameters(paramLabel = "NAME", description = "The user's name.")
-        private String name;
+    static final class Add extends WithFields {
+        @Option(names = "--no-password", description = "Add a user who logs in with a certificate only.")
+        private boolean hasNoPassword;
 
         @Override
-        void run(Path file, Users users) throws IOException {
-            checkName(name);
-            boolean isNew = !users.byName().containsKey(name);
-            PasswordHash hash = PasswordHash.of(readPassword(), PasswordHash.DEFAULT_ITERATIONS, new SecureRandom());
-            users.with(name, hash).write(file);
-            say((isNew ? "Added user '" : "Changed the password of user '") + name + "' in " + file);
-        }
-    }
-
-    @Command(name = "remove", description = "Remove a user.", mixinStandardHelpOptions = true)
-    static final class Remove extends OnUsersFile {
-        @Parameters(paramLabel = "NAME", description = "The user's name.")
-        private String name;
-
-        @Override
-        void run(Path file, Users users) throws IOException {
-            if (!users.byName().containsKey(name)) {
-                throw new CommandException(ExitCodes.FAILED, "there is no user '" + name + "' in " + file);
+        void run(RuleEditor editor) throws IOException {
+            AccessRules before = editor.rules();
+            Map<UserLimit, Long> limits = limits();
+            // finds mistakes before anybody types a password
+            before.withUser(name, user -> roles() == null ? user : user.withRoles(roles()));
+            boolean isNew = before.findUser(name).isEmpty();
+            if (hasNoPassword && !isNew && !before.user(name).verifier().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "user '" + name + "' exists and has a password; remove the user first");
             }
-            users.without(name).write(file);
-            say("Removed user '" + name + "' from " + file + "; open connections stay open");
+            editor.putUser(name, hasNoPassword ? null : readPassword(), roles(), limits);
+            if (isNew) say("Added user '" + name + "'");
+            else say("Changed " + (hasNoPassword ? "" : "the password of ") + "user '" + name + "'");
         }
     }
 
-    @Command(name = "list", description = "List the users' names.", mixinStandardHelpOptions = true)
-    static final class ListUsers extends OnUsersFile {
+    @Command(name = "set", description = "Change the roles or limits of a user.", mixinStandardHelpOptions = true)
+    static final class Change extends WithFields {
         @Override
-        void run(Path file, Users users) {
-            users.byName().keySet().forEach(this::say);
+        void run(RuleEditor editor) throws IOException {
+            if (roles() == null && limits().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "there is nothing to change for user '" + name + "'; give --roles or --limit");
+            }
+            editor.putUser(editor.rules().user(name).name(), null, roles(), limits());
+            say("Changed user '" + name + "'");
         }
     }
 
-    private static void checkName(String name) {
-        try {
-            Users.checkName(name);
-        } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCodes.USAGE, e.getMessage(), e);
+    @Command(
+            name = "remove",
+            description = "Remove a user, and close that user's connections.",
+            mixinStandardHelpOptions = true)
+    static final class Remove extends RulesCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
+        private String name;
+
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            if (editor.rules().findUser(name).isEmpty()) {
+                throw new CommandException(
+                        ExitCodes.FAILED, "there is no user '" + name + "'; `larchmq user list` shows the users");
+            }
+            editor.removeUser(name);
+            say("Removed user '" + name + "'");
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List the users with their roles and limits.",
+            mixinStandardHelpOptions = true)
+    static final class ListUsers extends RulesCommand {
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            List<List<String>> rows = new ArrayList<>();
+            for (User user : editor.rules().users()) {
+                String limits =
+                        user.limits().entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+                rows.add(List.of(
+                        user.name(), user.verifier().isEmpty() ? "no" : "yes", String.join(",", user.roles()), limits));
+            }
+            table(List.of("name", "password", "roles", "limits"), rows);
         }
     }
 
     private static String readPassword() throws IOException {
         Console console = System.console();
         String password = console == null ? readLine() : prompt(console);
-        if (password.isEmpty()) throw new CommandException(ExitCodes.USAGE, "the password must not be empty");
+        if (password.isEmpty())
+            throw new CommandException(
+                    ExitCodes.USAGE, "the password must not be empty; type one, pipe it in, or use --no-password");
         return password;
     }
 
@@ -126,7 +159,7 @@ final class UserCommand implements Runnable {
         char[] password = console.readPassword("Password: ");
         char[] again = console.readPassword("Again: ");
         if (password == null || again == null || !Arrays.equals(password, again)) {
-            throw new CommandException(ExitCodes.USAGE, "the passwords differ; nothing was changed");
+            throw new CommandException(ExitCodes.USAGE, "the passwords differ; type the same one twice");
         }
         return new String(password);
     }

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.BrokerSettings.Destinations;
@@ -27,6 +29,8 @@ import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
+import org.larchmq.server.security.SecuritySettings;
+import org.larchmq.server.security.SubjectPattern;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
 
@@ -116,12 +120,39 @@ public final class Configuration {
         return dataDirectory.resolve(text.equals(SettingKey.AUTO) ? "users.yaml" : text);
     }
 
+    /** Returns the settings about logins. @throws ConfigException as {@link #brokerSettings} does */
+    public SecuritySettings security(Path dataDirectory) {
+        boolean hasPattern = !parsed(SettingKeys.USER_FROM_SUBJECT).equals(SettingKey.AUTO);
+        if (hasPattern && parsed(SettingKeys.CLIENT_CERTIFICATES) == ClientCertificates.NO)
+            throw outOfRange("tls.userFromSubject needs tls.clientCertificates; set that to asked or required");
+        try {
+            return new SecuritySettings(
+                    anonymousAllowed(),
+                    read(SettingKeys.MECHANISMS, Mechanism::parseList),
+                    hasPattern ? read(SettingKeys.USER_FROM_SUBJECT, SubjectPattern::parse) : null,
+                    usersFile(dataDirectory),
+                    dataDirectory.resolve(text(SettingKeys.AUDIT_FILE)),
+                    (Long) parsed(SettingKeys.AUDIT_SIZE));
+        } catch (IllegalArgumentException e) {
+            throw outOfRange(e.getMessage());
+        }
+    }
+
+    private <T> T read(SettingKey key, Function<String, T> reader) {
+        try {
+            return reader.apply(text(key));
+        } catch (IllegalArgumentException e) {
+            throw outOfRange(key.name() + " " + e.getMessage());
+        }
+    }
+
     /**
      * What the broker is told.
      *
      * @throws ConfigException naming the setting, its origin and its range when a value is out of it
      */
     public BrokerSettings brokerSettings(Path dataDirectory, Authenticator authenticator) {
+        security(dataDirectory); // checks its settings too
         try {
             return new BrokerSettings(
                     dataDirectory,

@@ -110,6 +110,12 @@ public final class SettingKeys {
             CERTIFICATES,
             TlsSettings.NONE.clientCertificates(),
             "Whether clients show a certificate. One that is shown must be trusted.");
+    static final SettingKey USER_FROM_SUBJECT = auto(
+            "tls.userFromSubject",
+            TEXT,
+            "has every client log in with a password",
+            "Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that user, without a"
+                    + " password.");
 
     static final SettingKey STORE_FLUSH = key(
             "store.flush",
@@ -308,8 +314,22 @@ public final class SettingKeys {
             "security.usersFile",
             TEXT,
             "takes users.yaml in the data directory",
-            "File of users and password hashes, kept with `larchmq user`; a relative name is one in the data"
-                    + " directory. A change takes effect for new connections within a second.");
+            "File of users, roles and permissions; a relative name is one in the data directory. A change is in force"
+                    + " within a second. A cluster reads it once, and then keeps them in its log.");
+    static final SettingKey MECHANISMS = key(
+            "security.mechanisms",
+            TEXT,
+            "SCRAM-SHA-256,PLAIN",
+            "How messaging clients may prove their passwords. PLAIN sends the password, and is taken only over TLS or"
+                    + " loopback.");
+    static final SettingKey AUDIT_FILE = key(
+            "security.auditFile",
+            TEXT,
+            "audit.jsonl",
+            "File that records logins, refusals, changes and looks at messages; a relative name is one in the data"
+                    + " directory.");
+    static final SettingKey AUDIT_SIZE =
+            key("security.auditSize", SIZE, 64L << 20, "Size of the audit file and its seven predecessors together.");
 
     /** What would have no effect without tls.certificate. */
     static final List<SettingKey> ONLY_WITH_CERTIFICATE =

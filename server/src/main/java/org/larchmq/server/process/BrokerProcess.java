@@ -133,6 +133,7 @@ public final class BrokerProcess {
             LOG.info("Stopping: the main thread was interrupted");
         }
         close(broker);
+        settings.authenticator().access().audit().flush();
         removeFile();
         say(exitCode.get() == 0 ? "LarchMQ stopped" : "LarchMQ stopped after a failure; its log says why");
         closeOutputs();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -33,9 +32,26 @@ public final class PrivateFile {
                 channel.force(true);
             }
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            forceEntries(directory);
         } finally {
             Files.deleteIfExists(fresh);
         }
+    }
+
+    /** Without this a loss of power could bring the old file back, and a removed user with it. */
+    private static void forceEntries(Path directory) throws IOException {
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) return;
+        try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
+            entries.force(true);
+        }
+    }
+
+    /** Opens a file for writing, and creates it when it is missing. */
+    static FileChannel open(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) Files.createDirectories(directory);
+        return FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), attributes(directory));
     }
 
     /** Whether others than the owner may read or write the file; false where there are no such permissions. */
@@ -46,8 +62,7 @@ public final class PrivateFile {
     }
 
     private static FileAttribute<?>[] attributes(Path directory) throws IOException {
-        FileStore store = Files.getFileStore(directory);
-        if (!store.supportsFileAttributeView(PosixFileAttributeView.class)) return new FileAttribute<?>[0];
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) return new FileAttribute<?>[0];
         return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)};
     }
 }

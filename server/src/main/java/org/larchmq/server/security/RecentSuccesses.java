@@ -17,7 +17,7 @@ final class RecentSuccesses {
     private static final String ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec key;
-    private final Map<String, Users> validFor;
+    private final Map<String, String> validFor;
 
     /** @param size credentials remembered; the one unused for longest is forgotten first */
     RecentSuccesses(int size, SecureRandom random) {
@@ -26,7 +26,7 @@ final class RecentSuccesses {
         key = new SecretKeySpec(bytes, ALGORITHM);
         validFor = new LinkedHashMap<>(16, 0.75f, true) {
             @Override
-            protected boolean removeEldestEntry(Map.Entry<String, Users> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
                 return size() > size;
             }
         };
@@ -37,8 +37,8 @@ final class RecentSuccesses {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
-            mac.update(user.getBytes(StandardCharsets.UTF_8));
-            mac.update((byte) 0); // names have no control characters: the boundary is unambiguous
+            // with the length, no other name and password give the same bytes
+            mac.update((user.length() + ":" + user).getBytes(StandardCharsets.UTF_8));
             mac.update(password.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(mac.doFinal());
         } catch (GeneralSecurityException e) {
@@ -46,13 +46,13 @@ final class RecentSuccesses {
         }
     }
 
-    /** Whether they were right for this very state of the users file. */
-    synchronized boolean contains(String digest, Users users) {
-        return validFor.get(digest) == users;
+    /** Whether they were right for this verifier. */
+    synchronized boolean contains(String digest, String verifier) {
+        return verifier.equals(validFor.get(digest));
     }
 
-    synchronized void add(String digest, Users users) {
-        validFor.put(digest, users);
+    synchronized void add(String digest, String verifier) {
+        validFor.put(digest, verifier);
     }
 
     synchronized int size() {

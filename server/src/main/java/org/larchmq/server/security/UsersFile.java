@@ -1,15 +1,21 @@
 package org.larchmq.server.security;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.RuleStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The users file of a running broker, read again when it has changed. Safe from any thread. */
-final class UsersFile {
+/** The file of users and roles, read again when it has changed. Safe from any thread, and between processes. */
+public final class UsersFile implements RuleStore {
     private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
 
     private record Version(Object key, long modifiedMillis, long sizeBytes) {
@@ -18,34 +24,87 @@ final class UsersFile {
 
     private final Path file;
     private Version version;
-    private volatile Users users;
+    private volatile AccessRules rules;
+    private boolean hasOldHashes;
 
     /** @throws UsersFileException when the file is there and cannot be used */
-    UsersFile(Path file) {
+    public UsersFile(Path file) {
         this.file = file;
         version = version();
-        users = read();
+        rules = version == Version.NO_FILE ? AccessRules.FRESH : read();
     }
 
-    Users users() {
-        return users;
+    @Override
+    public AccessRules rules() {
+        return rules;
     }
 
-    /** Keeps the users it has when the file cannot be used. */
-    synchronized void refresh() {
+    /** Reads the file if it has changed, and returns whether the rules have. A damaged or missing file changes nothing. */
+    synchronized boolean refresh() {
         Version now = version();
-        if (now.equals(version)) return;
+        if (now.equals(version)) return false;
         version = now;
         try {
-            users = read();
-            LOG.info("Read {} users from {}", users.byName().size(), file);
+            AccessRules found = read();
+            if (found.equals(rules)) return false;
+            rules = found;
+            LOG.info("Read {} users from {}", found.users().size(), file);
+            return true;
         } catch (UsersFileException e) {
             LOG.error("Keeping the users known so far: {}", e.getMessage());
+            return false;
         }
     }
 
-    private Users read() {
-        Users fresh = Users.read(file);
+    @Override
+    public synchronized CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
+        try {
+            change.apply(stored()); // a change that is refused leaves no directory and no lock file behind
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            Path lockFile = file.resolveSibling("." + file.getFileName() + ".lock");
+            try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (lock.tryLock() == null)
+                    throw new UsersFileException("another process is changing " + file + ". Remedy: try again");
+                AccessRules changed = change.apply(stored());
+                PrivateFile.write(file, RulesYaml.format(changed));
+                rules = changed;
+            }
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(
+                    new UsersFileException("the users file " + file + " cannot be written: " + e
+                            + ". Remedy: check the free space and the permissions of its directory"));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private AccessRules stored() {
+        return version() == Version.NO_FILE ? rules : read();
+    }
+
+    private AccessRules read() {
+        try {
+            String text = Files.readString(file);
+            hasOldHashes = text.contains(RulesYaml.OLD_HASH);
+            return RulesYaml.parse(text);
+        } catch (IOException e) {
+            throw new UsersFileException("the users file " + file + " cannot be read: " + e
+                    + ". Remedy: restore it, and let the broker's user read it");
+        } catch (IllegalArgumentException e) {
+            throw new UsersFileException("the users file " + file + " is damaged: " + e.getMessage()
+                    + ". Remedy: correct it, or restore it from a backup");
+        }
+    }
+
+    /** Replaces old password hashes by verifiers, and warns when others can read the file. */
+    synchronized void secure() {
+        if (hasOldHashes) {
+            change(same -> same).whenComplete((done, failure) -> {
+                if (failure == null) LOG.info("Replaced the password hashes in {} by SCRAM verifiers", file);
+                else LOG.warn("Old password hashes, which are as good as passwords, remain: {}", failure.getMessage());
+            });
+        }
         try {
             if (Files.exists(file) && PrivateFile.isOpenToOthers(file)) {
                 LOG.warn("The users file {} can be read or written by others. Remedy: chmod 600 {}", file, file);
@@ -53,7 +112,6 @@ final class UsersFile {
         } catch (IOException e) {
             LOG.warn("The permissions of the users file {} cannot be read: {}", file, e.getMessage());
         }
-        return fresh;
     }
 
     private Version version() {

@@ -1,10 +1,9 @@
 /**
- * Who may connect: users with password hashes in a file, and the secret of the running broker by which its own
- * machine's administrator asks for its status.
+ * Who may connect to a broker that runs as a server: the file of users and roles, passwords, certificates, the secret of the
+ * data directory's owner, and the audit file.
  *
- * <p>Called by: the cli package. Calls: broker-core's Authenticator, snakeyaml-engine, the JDK's cryptography.
- * Threads: {@link org.larchmq.server.security.PasswordAuthenticator} is called by event loops and hashes on threads of
- * its own; everything else is immutable or used by one thread.
- * Start reading at PasswordAuthenticator.authenticate.
+ * <p>Called by: the cli package, and the broker through its Authenticator. Calls: broker-core's access room, SCRAM,
+ * snakeyaml-engine. Threads: any; hashing, watching the file and writing the audit each have threads of their own. Start
+ * reading at {@link org.larchmq.server.security.Security}.
  */
 package org.larchmq.server.security;

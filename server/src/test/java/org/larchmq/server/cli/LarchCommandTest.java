@@ -10,14 +10,13 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.process.RunningBroker;
-import org.larchmq.server.security.LocalSecret;
-import org.larchmq.server.security.PasswordAuthenticator;
+import org.larchmq.server.security.UsersFile;
 import picocli.CommandLine;
 
 class LarchCommandTest {
@@ -95,7 +94,7 @@ class LarchCommandTest {
                 "config --set network.port=70000           | 2 | network.port must be from 0 to 65535",
                 "user remove bob --data no-such-directory  | 1 | there is no user 'bob'",
                 "user add $x --data no-such-directory      | 2 | the broker's own",
-                "user                                      | 2 | one of add, remove and list is missing",
+                "user                                      | 2 | one of add, set, remove, list is missing",
                 "quickstart                                | 1 | runs from the distribution"
             })
     void aMistakeGetsOneSentenceAndItsExitCode(String arguments, int exitCode, String sentence) {
@@ -165,12 +164,12 @@ class LarchCommandTest {
 
         out.getBuffer().setLength(0);
         assertThat(execute("user", "list", "--data", data)).isZero();
-        assertThat(out.toString().strip()).isEqualTo("alice");
+        assertThat(out.toString()).containsPattern("alice\\s+yes");
 
         assertThat(execute("user", "remove", "alice", "--data", data)).isZero();
         out.getBuffer().setLength(0);
         assertThat(execute("user", "list", "--data", data)).isZero();
-        assertThat(out.toString()).isEmpty();
+        assertThat(out.toString()).doesNotContain("alice");
     }
 
     @Test
@@ -179,12 +178,9 @@ class LarchCommandTest {
         assertThat(withInput("\uFEFFsecret\n", "user", "add", "alice", "--data", data))
                 .isZero();
         Path file = directory.resolve("users.yaml");
-        try (PasswordAuthenticator users = new PasswordAuthenticator(false, LocalSecret.random(), file)) {
-            assertThat(users.authenticate("alice", "secret")
-                            .toCompletableFuture()
-                            .get(30, TimeUnit.SECONDS))
-                    .isTrue();
-        }
+        assertThat(ScramVerifier.parse(new UsersFile(file).rules().user("alice").verifier())
+                        .matches("secret"))
+                .isTrue();
         assertThat(withInput("\uFEFF\n", "user", "add", "bob", "--data", data)).isEqualTo(ExitCodes.USAGE);
     }
 

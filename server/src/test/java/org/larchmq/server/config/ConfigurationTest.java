@@ -12,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -25,6 +27,8 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
 import org.larchmq.server.config.Configuration.Given;
 import org.larchmq.server.config.Configuration.Value;
+import org.larchmq.server.security.SecuritySettings;
+import org.larchmq.server.security.SubjectPattern;
 import org.larchmq.tls.Password;
 
 class ConfigurationTest {
@@ -60,6 +64,7 @@ class ConfigurationTest {
         texts.put("tls.keyPasswordFile", "/password");
         texts.put("tls.trust", "/trust.pem");
         texts.put("tls.clientCertificates", "required");
+        texts.put("tls.userFromSubject", "CN=${user}");
         texts.put("store.flush", "async");
         texts.put("store.flushInterval", "2001ms");
         texts.put("store.segmentSize", "202MiB");
@@ -100,6 +105,9 @@ class ConfigurationTest {
         texts.put("destinations.createOnFirstUse", "false");
         texts.put("security.anonymous", "false");
         texts.put("security.usersFile", "other.yaml");
+        texts.put("security.mechanisms", "PLAIN");
+        texts.put("security.auditFile", "who.jsonl");
+        texts.put("security.auditSize", "2MiB");
         assertThat(texts.keySet())
                 .as("settings of this test")
                 .isEqualTo(new java.util.LinkedHashSet<>(
@@ -144,7 +152,16 @@ class ConfigurationTest {
                         new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g")))));
         assertThat(settings.destinations().createOnFirstUse()).isFalse();
         assertThat(configuration.anonymousAllowed()).isFalse();
-        assertThat(configuration.usersFile(DATA)).isEqualTo(DATA.resolve("other.yaml"));
+        assertThat(configuration.security(DATA))
+                .usingRecursiveComparison()
+                .withEqualsForType(Path::equals, Path.class)
+                .isEqualTo(new SecuritySettings(
+                        false,
+                        Set.of(Mechanism.PLAIN),
+                        SubjectPattern.parse("CN=${user}"),
+                        DATA.resolve("other.yaml"),
+                        DATA.resolve("who.jsonl"),
+                        2 << 20));
     }
 
     @Test

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Hashtable;
@@ -23,9 +22,9 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.LarchProcess;
-import org.larchmq.server.security.PasswordHash;
-import org.larchmq.server.security.Users;
+import org.larchmq.server.security.UsersFile;
 
 /** The real process, from the outside. */
 class BrokerProcessTest {
@@ -138,9 +137,12 @@ class BrokerProcessTest {
     @Test
     void withoutAnonymousAccessOnlyUsersAndTheLocalCommandAreLetIn() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
-        Users.NONE
-                .with("alice", PasswordHash.of("secret", 1_000, new SecureRandom()))
-                .write(data.resolve("users.yaml"));
+        String verifier =
+                ScramVerifier.of("secret", ScramVerifier.MIN_ITERATIONS).text();
+        new UsersFile(data.resolve("users.yaml"))
+                .change(rules -> rules.withUser(
+                        "alice", user -> user.withVerifier(verifier).withRoles(List.of("viewer"))))
+                .join();
         try (LarchProcess broker = start(data, "--set", "security.anonymous=false")) {
             int port = broker.awaitReady();
 

@@ -67,7 +67,7 @@ public final class Dialer {
                 options.requestTimeoutMillis(),
                 options.sendTimeoutMillis(),
                 options.isSet(Option.HEARTBEAT) ? options.heartbeatMillis() : Transport.Limits.AS_THE_BROKER_SAYS);
-        Transport.Broker address = new Transport.Broker(broker.host(), broker.port(), tls);
+        Transport.Broker address = new Transport.Broker(broker.host(), broker.port(), tls, options.requireScram());
         return Transport.connect(address, hello, limits, events, dialing, clock);
     }
 }

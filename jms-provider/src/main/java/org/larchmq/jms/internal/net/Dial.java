@@ -32,6 +32,7 @@ final class Dial {
     private final int port;
     private final Encryption encryption; // null without TLS
     private final Frames.Hello hello;
+    private final boolean requiresScram;
     private final long deadlineNanos;
     private final int timeoutMillis;
     private final Consumer<? super Socket> dialing;
@@ -55,6 +56,7 @@ final class Dial {
         encryption = broker.tls() == null ? null : new Encryption(broker.tls(), host);
         peer = broker.toString();
         this.hello = hello;
+        this.requiresScram = broker.requiresScram();
         this.timeoutMillis = timeoutMillis;
         this.clock = clock;
         deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -119,12 +121,13 @@ final class Dial {
             Socket streams = encryption == null ? socket : encryption.encrypt(socket);
             OutputStream out = streams.getOutputStream();
             FrameReader frames = new FrameReader(streams.getInputStream(), Protocol.MAX_HANDSHAKE_FRAME_BYTES);
-            long askedMillis = clock.currentTimeMillis();
-            Frames.Welcome welcome = Handshake.run(out, frames, hello, peer);
+            boolean maySendPassword = !requiresScram && (encryption != null || address.isLoopbackAddress());
+            Handshake handshake = new Handshake(out, frames, peer, clock);
+            Frames.Welcome welcome = handshake.run(hello, maySendPassword);
             frames.setMaxFrameBytes(Protocol.MAX_FRAME_BYTES);
             connected = decided.compareAndSet(false, true);
             if (!connected) throw new SocketTimeoutException();
-            BrokerTime time = new BrokerTime(clock, askedMillis, welcome.timeMillis(), peer);
+            BrokerTime time = new BrokerTime(clock, handshake.askedMillis(), welcome.timeMillis(), peer);
             return new Connected(socket, out, frames, welcome, time);
         } catch (IOException | ProtocolException e) {
             boolean isLate = !connected && !decided.compareAndSet(false, true);

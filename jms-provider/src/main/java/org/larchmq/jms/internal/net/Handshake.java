@@ -4,40 +4,62 @@ import jakarta.jms.JMSException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.LoginFrames;
 import org.larchmq.wire.Protocol;
 import org.larchmq.wire.RedirectFrame;
 
-/** Exchanges the first two frames of a connection: HELLO, and WELCOME, REDIRECT or the broker's refusal. */
+/** Logs in: sends HELLO, answers the broker's challenges, and reads its WELCOME, REDIRECT or refusal. */
 final class Handshake {
-    private Handshake() {}
+    private static final String PLAIN = "PLAIN";
+
+    private final OutputStream out;
+    private final FrameReader in;
+    private final String peer;
+    private final Clock clock;
+    private long askedMillis;
+
+    Handshake(OutputStream out, FrameReader in, String peer, Clock clock) {
+        this.out = out;
+        this.in = in;
+        this.peer = peer;
+        this.clock = clock;
+    }
+
+    /** Returns when the last frame was sent, which the WELCOME answers. */
+    long askedMillis() {
+        return askedMillis;
+    }
 
     /**
+     * @param maySendPassword whether the broker is trusted without its SCRAM proof, and nobody else can read along
      * @throws JMSException the exception that stands for the broker's refusal, for example JMSSecurityException, or {@link
      *     Redirected}
      */
-    static Frames.Welcome run(OutputStream out, FrameReader in, Frames.Hello hello, String peer)
-            throws IOException, JMSException {
+    Frames.Welcome run(Frames.Hello hello, boolean maySendPassword) throws IOException, JMSException {
         ByteWriter frame = new ByteWriter(512);
         checkNames(hello);
         try {
-            hello.encode(frame);
+            hello.withoutPassword().encode(frame);
         } catch (IllegalArgumentException e) {
             throw JmsErrors.failed(ClientError.ILLEGAL_ARGUMENT, "user, password or client id: " + e.getMessage(), e);
         }
-        FrameType type = exchange(out, frame, in);
-        if (type == FrameType.FATAL) {
-            Inbound.FatalFrame fatal = Inbound.FatalFrame.read(in.body());
-            throw JmsErrors.refused(fatal.code(), fatal.getMessage());
-        }
-        if (type == FrameType.REDIRECT) throw new Redirected(peer, RedirectFrame.decode(in.body()));
+        FrameType type = exchange(frame);
+        boolean needsProof =
+                !maySendPassword && !hello.user().isEmpty() && !hello.password().isEmpty();
+        if (type == FrameType.CHALLENGE) type = authenticate(hello, maySendPassword);
+        else if (needsProof) throw unproven("it has not asked for the password");
+        if (type != FrameType.WELCOME) throw ProtocolException.malformed("a challenge after the login");
         Frames.Welcome welcome = decode(in);
         if (welcome.version() < Protocol.LOWEST_VERSION || welcome.version() > Protocol.VERSION) {
             throw JmsErrors.refused(
@@ -51,16 +73,51 @@ final class Handshake {
         return welcome;
     }
 
+    private FrameType authenticate(Frames.Hello hello, boolean maySendPassword) throws IOException, JMSException {
+        List<String> offered = List.of(LoginFrames.decode(in.body()).split(","));
+        if (offered.contains(ScramVerifier.MECHANISM)) {
+            ScramLogin.run(hello, this);
+            return unlessRefused(first(in));
+        }
+        if (!offered.contains(PLAIN) || !maySendPassword)
+            throw unproven("it does not offer " + ScramVerifier.MECHANISM);
+        return exchange(LoginFrames.encode(FrameType.AUTH, PLAIN + " " + hello.password()));
+    }
+
+    /** Answers a challenge, and returns the next one. */
+    String answer(String text) throws IOException, JMSException {
+        if (exchange(LoginFrames.encode(FrameType.AUTH, text)) != FrameType.CHALLENGE)
+            throw unproven("it has left out its proof");
+        return LoginFrames.decode(in.body());
+    }
+
+    JMSException unproven(String why) {
+        return JmsErrors.refused(
+                ErrorCode.AUTHENTICATION,
+                "the broker at " + peer + " has not proved that it knows the password: " + why
+                        + "; check the address, and the broker's security.mechanisms");
+    }
+
+    private FrameType unlessRefused(FrameType type) throws JMSException {
+        if (type == FrameType.FATAL) {
+            Inbound.FatalFrame fatal = Inbound.FatalFrame.read(in.body());
+            throw JmsErrors.refused(fatal.code(), fatal.getMessage());
+        }
+        if (type == FrameType.REDIRECT) throw new Redirected(peer, RedirectFrame.decode(in.body()));
+        return type;
+    }
+
     /** Reads the answer also when the broker has ended the connection before all was written: it may say why. */
-    private static FrameType exchange(OutputStream out, ByteWriter hello, FrameReader in) throws IOException {
+    private FrameType exchange(ByteWriter frame) throws IOException, JMSException {
+        askedMillis = clock.currentTimeMillis();
         IOException unwritten = null;
         try {
-            out.write(hello.array(), 0, hello.size());
+            out.write(frame.array(), 0, frame.size());
         } catch (IOException e) {
             unwritten = e;
         }
         try {
-            return first(in);
+            return unlessRefused(first(in));
         } catch (IOException e) {
             if (unwritten != null) e.addSuppressed(unwritten);
             throw e;
@@ -116,6 +173,9 @@ final class Handshake {
     }
 
     private static boolean isAnswer(byte type) {
-        return type == FrameType.WELCOME.code() || type == FrameType.FATAL.code() || type == FrameType.REDIRECT.code();
+        return type == FrameType.WELCOME.code()
+                || type == FrameType.FATAL.code()
+                || type == FrameType.REDIRECT.code()
+                || type == FrameType.CHALLENGE.code();
     }
 }

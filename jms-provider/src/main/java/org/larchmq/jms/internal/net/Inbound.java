@@ -53,6 +53,7 @@ final class Inbound {
             case SEND_WINDOW -> outbound.setWindow(frames.body().getInt());
             case HALF_CHECK -> events.askedAboutHalf(copy(frames.body()));
             case RECALL -> events.recalled(frames.body().getInt());
+            case CONSUMER_ENDED -> consumerEnded(frames.body());
             case PONG -> pong(frames.body());
             case CLUSTER -> clusterChanged(frames.body());
             case REDIRECT -> throw new Redirected(peer.address(), RedirectFrame.decode(frames.body()));
@@ -60,6 +61,10 @@ final class Inbound {
             default ->
                 throw new ProtocolException(ErrorCode.PROTOCOL, "the broker sent a frame that only clients send");
         }
+    }
+
+    private void consumerEnded(ByteReader body) {
+        events.consumerEnded(body.getInt(), ErrorCode.of(body.getUnsignedShort()), body.getString());
     }
 
     private void pong(ByteReader body) {

@@ -79,8 +79,9 @@ public final class Transport {
      * Where a broker listens.
      *
      * @param tls what the client has for a connection that is encrypted; null for one that is not
+     * @param requiresScram whether the password must never be sent to it
      */
-    public record Broker(String host, int port, CurrentTls tls) {
+    public record Broker(String host, int port, CurrentTls tls, boolean requiresScram) {
         @Override
         public String toString() {
             return host + ":" + port;

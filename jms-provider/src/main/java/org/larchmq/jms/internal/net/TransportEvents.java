@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.net;
 
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.ClusterView;
 
 /** What the thread that reads tells a connection. Implementations must neither block nor call the application. */
@@ -22,6 +23,9 @@ public interface TransportEvents {
 
     /** The broker asks a consumer to give back what the application has not seen yet. */
     void recalled(int consumerId);
+
+    /** The broker has ended a consumer, for example because its user has lost the permission. */
+    default void consumerEnded(int consumerId, ErrorCode code, String why) {}
 
     /** The broker asks how the local transaction of a half message has ended. @param question the frame's body, a copy */
     default void askedAboutHalf(ByteBuffer question) {}

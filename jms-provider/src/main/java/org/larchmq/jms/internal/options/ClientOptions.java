@@ -71,6 +71,10 @@ public final class ClientOptions {
         return (String) value(Option.PASSWORD);
     }
 
+    public boolean requireScram() {
+        return (Boolean) value(Option.REQUIRE_SCRAM);
+    }
+
     /** The passwords that are set, by the names of their options. */
     public Map<String, String> secrets() {
         Map<String, String> secrets = new LinkedHashMap<>();

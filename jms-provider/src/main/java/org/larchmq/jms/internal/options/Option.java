@@ -19,6 +19,8 @@ public enum Option {
     USER("user", Kind.TEXT, "", 0, 1024, "userName", "username", "jms.userName", "jms.username"),
     /** Password; never shown. */
     PASSWORD("password", Kind.SECRET, "", 0, 1024, "jms.password"),
+    /** Whether the broker must prove with SCRAM that it knows the password, even over TLS or loopback. */
+    REQUIRE_SCRAM("requireScram", Kind.FLAG, "false", 0, 0),
     /** Client identifier that connections of the factory get; empty for none. */
     CLIENT_ID("clientId", Kind.TEXT, "", 0, 1024, "clientID", "jms.clientID"),
     /** Whether the connection is encrypted; {@code tls://} in place of {@code tcp://} says the same. */

@@ -24,6 +24,11 @@ public final class Deliveries {
         consumers.put(consumer.id(), consumer);
     }
 
+    /** Returns the consumer with a number; null when there is none. */
+    public ConsumerInbox find(int consumerId) {
+        return consumers.get(consumerId);
+    }
+
     public void remove(ConsumerInbox consumer) {
         consumers.remove(consumer.id());
     }

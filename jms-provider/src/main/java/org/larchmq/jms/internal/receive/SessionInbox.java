@@ -179,6 +179,7 @@ public final class SessionInbox implements UnitOfWork {
         lock.lock();
         try {
             consumer.fail(why);
+            consumer.dropBuffered();
             lock.wake();
         } finally {
             lock.unlock();

@@ -109,8 +109,8 @@ final class ConnectionCore {
     }
 
     /**
-     * Ends a consumer that the broker does not make again after a loss. Its receivers, or the exception listener, are
-     * told.
+     * Ends a consumer that the broker has ended, or does not make again after a loss. Its receivers, or the exception
+     * listener, are told.
      */
     void consumerEnded(ConsumerInbox consumer, ErrorCode code, String text) {
         deliveries.remove(consumer);

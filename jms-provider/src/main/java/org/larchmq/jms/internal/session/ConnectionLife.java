@@ -20,8 +20,11 @@ import org.larchmq.jms.internal.net.TransportEvents;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.receive.AckMode;
+import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.time.Clock;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.ClusterView;
+import org.larchmq.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +100,14 @@ final class ConnectionLife {
         @Override
         public void recalled(int consumerId) {
             core.deliveries().recalled(consumerId, transport);
+        }
+
+        @Override
+        public void consumerEnded(int consumerId, ErrorCode code, String why) {
+            ConsumerInbox consumer = core.deliveries().find(consumerId);
+            if (consumer == null) return;
+            core.consumerEnded(consumer, code, why);
+            transport.outbound().appendUrgent(new Frames.CloseConsumer(0, consumerId, consumer.lastSeen())::encode);
         }
 
         @Override

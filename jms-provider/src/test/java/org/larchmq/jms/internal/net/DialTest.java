@@ -68,7 +68,7 @@ class DialTest {
     }
 
     private Transport.Broker broker() {
-        return new Transport.Broker("broker", server.getLocalPort(), null);
+        return new Transport.Broker("broker", server.getLocalPort(), null, false);
     }
 
     private Dial dial(Dial.Resolver resolver) {

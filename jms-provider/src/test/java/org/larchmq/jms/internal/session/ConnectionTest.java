@@ -64,7 +64,7 @@ class ConnectionTest {
 
         Frames.Hello hello = Frames.Hello.decode(broker.expect(FrameType.HELLO).body());
         assertThat(hello.user()).isEqualTo("u");
-        assertThat(hello.password()).isEqualTo("p");
+        assertThat(hello.password()).as("not sent unasked").isEmpty();
         assertThat(hello.clientId()).isEqualTo("c");
         assertThat(hello.heartbeatMillis()).isEqualTo(5000);
         assertThat(connection.getClientID()).isEqualTo("c");

@@ -1,6 +1,5 @@
 package org.larchmq.server.security;
 
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -8,42 +7,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.larchmq.broker.settings.Authenticator;
+import java.util.function.Function;
+import org.larchmq.scram.ScramVerifier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks users against the users file. Called by event loops: passwords are hashed on a few threads of its own, with a
+ * Checks passwords that clients send. Called by event loops: passwords are hashed on a few threads of its own, with a
  * bounded queue; what was right lately is answered at once, and connections that log in at the same time with the same
  * credentials share one hash. A user that does not exist costs as much as a wrong password.
  */
-public final class PasswordAuthenticator implements Authenticator, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PasswordAuthenticator.class);
+final class PasswordChecks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PasswordChecks.class);
     private static final int MAX_WAITING = 1_000;
     private static final int MAX_REMEMBERED = 1_000;
-    private static final int REFRESH_MILLIS = 1_000;
 
-    private final boolean anonymousAllowed;
-    private final LocalSecret localSecret;
-    private final UsersFile file;
-    private final PasswordHash nobody;
+    private final Function<String, ScramVerifier> verifiers;
     private final RecentSuccesses recent;
     private final Map<String, Check> underWay = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor hashing;
-    private final ScheduledThreadPoolExecutor refreshing;
 
-    /** @throws UsersFileException when the users file is there and cannot be used */
-    public PasswordAuthenticator(boolean anonymousAllowed, LocalSecret localSecret, Path usersFile) {
-        SecureRandom random = new SecureRandom();
-        this.anonymousAllowed = anonymousAllowed;
-        this.localSecret = localSecret;
-        file = new UsersFile(usersFile);
-        nobody = PasswordHash.ofNobody(random);
-        recent = new RecentSuccesses(MAX_REMEMBERED, random);
+    /** @param verifiers finds the current verifier of a user, or a decoy */
+    PasswordChecks(Function<String, ScramVerifier> verifiers) {
+        this.verifiers = verifiers;
+        recent = new RecentSuccesses(MAX_REMEMBERED, new SecureRandom());
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         hashing = new ThreadPoolExecutor(
                 threads,
@@ -53,22 +43,12 @@ public final class PasswordAuthenticator implements Authenticator, AutoCloseable
                 new ArrayBlockingQueue<>(MAX_WAITING),
                 daemons("larchmq-passwords"));
         hashing.allowCoreThreadTimeOut(true);
-        refreshing = new ScheduledThreadPoolExecutor(1, daemons("larchmq-users-file"));
-        refreshing.scheduleWithFixedDelay(file::refresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    @Override
-    public CompletionStage<Boolean> authenticate(String user, String password) {
-        if (user.isEmpty()) return CompletableFuture.completedFuture(anonymousAllowed);
-        if (user.equals(LocalSecret.USER)) return CompletableFuture.completedFuture(localSecret.matches(password));
+    CompletionStage<Boolean> check(String user, String password) {
         String digest = recent.digest(user, password);
-        if (recent.contains(digest, file.users())) return CompletableFuture.completedFuture(true);
+        if (recent.contains(digest, verifiers.apply(user).text())) return CompletableFuture.completedFuture(true);
         return hash(digest, user, password);
-    }
-
-    @Override
-    public boolean letsAnyoneIn() {
-        return anonymousAllowed;
     }
 
     /** How many credentials are remembered. */
@@ -79,7 +59,7 @@ public final class PasswordAuthenticator implements Authenticator, AutoCloseable
     /** Waits for nothing: checks under way are answered with a failure or not at all. */
     @Override
     public void close() {
-        refreshing.shutdownNow();
+
         hashing.shutdownNow();
     }
 
@@ -109,10 +89,10 @@ public final class PasswordAuthenticator implements Authenticator, AutoCloseable
         @Override
         public void run() {
             try {
-                file.refresh(); // a user added a moment ago can log in now
-                Users users = file.users();
-                boolean right = users.hashOf(user).orElse(nobody).matches(password);
-                if (right) recent.add(digest, users);
+                ScramVerifier verifier = verifiers.apply(user);
+                boolean right = verifier.matches(password)
+                        && verifier.text().equals(verifiers.apply(user).text());
+                if (right) recent.add(digest, verifier.text());
                 underWay.remove(
                         digest, this); // after it is remembered: a login in between hashes once more or finds it
                 answer.complete(right);
@@ -151,7 +131,7 @@ public final class PasswordAuthenticator implements Authenticator, AutoCloseable
         if (left == null) hashing.remove(check);
     }
 
-    private static ThreadFactory daemons(String name) {
+    static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);

@@ -7,29 +7,31 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Mechanism;
+import org.larchmq.scram.ScramVerifier;
 
-class PasswordAuthenticatorTest {
+class SecurityTest {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int FEW_ITERATIONS = 10;
 
     @TempDir
     private Path directory;
 
     private final LocalSecret secret = LocalSecret.random();
     private Path file;
-    private PasswordAuthenticator authenticator;
+    private Security authenticator;
 
     @BeforeEach
     void addAlice() throws IOException {
         file = directory.resolve("users.yaml");
-        Users.NONE.with("alice", hash("secret")).write(file);
-        authenticator = new PasswordAuthenticator(true, secret, file);
+        setPassword("alice", "secret");
+        authenticator = security(true);
     }
 
     @AfterEach
@@ -49,17 +51,37 @@ class PasswordAuthenticatorTest {
 
     @Test
     void onlyWhatWasRightIsRemembered() {
-        isLetIn("alice", "wrong");
-        isLetIn("nobody", "secret");
-        assertThat(authenticator.remembered()).isZero();
-        isLetIn("alice", "secret");
-        assertThat(authenticator.remembered()).isEqualTo(1);
+        try (PasswordChecks checks = new PasswordChecks(authenticator::verifierOf)) {
+            checks.check("alice", "wrong").toCompletableFuture().join();
+            checks.check("nobody", "secret").toCompletableFuture().join();
+            assertThat(checks.remembered()).isZero();
+            checks.check("alice", "secret").toCompletableFuture().join();
+            assertThat(checks.remembered()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anUnknownUserHasASaltOfItsOwnThatOutlivesARestartAndTheUsualCost() {
+        String decoy = authenticator.verifierOf("bob").text();
+        assertThat(decoy)
+                .startsWith("SCRAM-SHA-256$4096:")
+                .isNotEqualTo(authenticator.verifierOf("eve").text());
+        try (Security restarted = security(true)) {
+            assertThat(restarted.verifierOf("bob").text()).isEqualTo(decoy);
+        }
+    }
+
+    @Test
+    void aUserWithoutPasswordCannotLogInWithOne() {
+        authenticator.change(rules -> rules.withUser("robot", user -> user)).join();
+        assertThat(isLetIn("robot", "")).isFalse();
+        assertThat(isLetIn("robot", "secret")).isFalse();
     }
 
     @Test
     void whoGivesNoNameIsLetInIfThatIsAllowed() {
         assertThat(isLetIn("", "")).isTrue();
-        try (PasswordAuthenticator strict = new PasswordAuthenticator(false, secret, file)) {
+        try (Security strict = security(false)) {
             assertThat(strict.authenticate("", "").toCompletableFuture().join()).isFalse();
             assertThat(strict.authenticate("alice", "secret")
                             .toCompletableFuture()
@@ -77,23 +99,24 @@ class PasswordAuthenticatorTest {
     }
 
     @Test
-    void aUserAddedWhileTheBrokerRunsIsLetInAtOnce() throws IOException {
-        Users.read(file).with("bob", hash("other")).write(file);
+    void aUserAddedWhileTheBrokerRunsIsLetIn() throws IOException {
+        setPassword("bob", "other");
         assertThat(isLetIn("bob", "other")).isTrue();
     }
 
     @Test
     void aChangedPasswordEndsWhatWasRemembered() throws IOException {
         assertThat(isLetIn("alice", "secret")).isTrue();
-        Users.read(file).with("alice", hash("new")).write(file);
-        assertThat(isLetIn("alice", "new")).as("makes it read the file").isTrue();
+        setPassword("alice", "new");
+        assertThat(isLetIn("alice", "new")).isTrue();
         assertThat(isLetIn("alice", "secret")).isFalse();
     }
 
     @Test
     void aFileThatBecomesUnusableLeavesTheUsersAsTheyWere() throws IOException {
         java.nio.file.Files.writeString(file, "users: [");
-        assertThat(isLetIn("bob", "x")).as("makes it read the file").isFalse();
+        authenticator.refresh();
+        assertThat(isLetIn("bob", "x")).isFalse();
         assertThat(isLetIn("alice", "secret")).isTrue();
     }
 
@@ -133,11 +156,11 @@ class PasswordAuthenticatorTest {
     @Test
     void rememberedCredentialsAreBounded() {
         RecentSuccesses recent = new RecentSuccesses(3, RANDOM);
-        for (int i = 0; i < 10; i++) recent.add(recent.digest("user" + i, "x"), Users.NONE);
+        for (int i = 0; i < 10; i++) recent.add(recent.digest("user" + i, "x"), "verifier");
         assertThat(recent.size()).isEqualTo(3);
-        assertThat(recent.contains(recent.digest("user9", "x"), Users.NONE)).isTrue();
-        assertThat(recent.contains(recent.digest("user9", "y"), Users.NONE)).isFalse();
-        assertThat(recent.contains(recent.digest("user0", "x"), Users.NONE)).isFalse();
+        assertThat(recent.contains(recent.digest("user9", "x"), "verifier")).isTrue();
+        assertThat(recent.contains(recent.digest("user9", "y"), "verifier")).isFalse();
+        assertThat(recent.contains(recent.digest("user0", "x"), "verifier")).isFalse();
     }
 
     private boolean isLetIn(String user, String password) {
@@ -148,7 +171,25 @@ class PasswordAuthenticatorTest {
                 .join();
     }
 
-    private static PasswordHash hash(String password) {
-        return PasswordHash.of(password, FEW_ITERATIONS, RANDOM);
+    private Security security(boolean allowsAnonymous) {
+        return new Security(
+                new SecuritySettings(
+                        allowsAnonymous,
+                        Set.of(Mechanism.values()),
+                        null,
+                        file,
+                        directory.resolve("audit.jsonl"),
+                        1 << 20),
+                secret,
+                false);
+    }
+
+    private void setPassword(String name, String password) {
+        String verifier =
+                ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
+        new UsersFile(file)
+                .change(rules -> rules.withUser(name, user -> user.withVerifier(verifier)))
+                .join();
+        if (authenticator != null) authenticator.refresh();
     }
 }

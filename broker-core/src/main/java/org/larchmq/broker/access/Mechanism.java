@@ -1,0 +1,31 @@
+package org.larchmq.broker.access;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** How a client proves that it knows its password. */
+public enum Mechanism {
+    /** Neither side sends the password. */
+    SCRAM_SHA_256,
+    /** The client sends the password, over TLS or loopback only. */
+    PLAIN;
+
+    /** Reads names that are separated by commas. @throws IllegalArgumentException says what is expected, without a subject */
+    public static Set<Mechanism> parseList(String names) {
+        Set<Mechanism> found = EnumSet.noneOf(Mechanism.class);
+        for (String name : names.split(",", -1)) {
+            found.add(Stream.of(values())
+                    .filter(known -> known.toString().equals(name.strip()))
+                    .findAny()
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "must be SCRAM-SHA-256, PLAIN, or both with a comma between them")));
+        }
+        return found;
+    }
+
+    @Override
+    public String toString() {
+        return name().replace('_', '-');
+    }
+}

@@ -1,0 +1,30 @@
+package org.larchmq.broker.backlog;
+
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+
+/** The limits of one destination, each {@link DestinationSettings#NO_LIMIT} when it is not set. */
+record BacklogLimits(long messages, long bytes, long ageMillis, boolean dropsOldest) {
+    static BacklogLimits of(Destination destination, DestinationPolicy policy) {
+        return new BacklogLimits(
+                policy.of(destination, DestinationSettings.LIMIT_MESSAGES),
+                policy.of(destination, DestinationSettings.LIMIT_BYTES),
+                policy.of(destination, DestinationSettings.LIMIT_AGE),
+                destination.isTopic()
+                        && policy.of(destination, DestinationSettings.WHEN_FULL)
+                                == DestinationSettings.WhenFull.DROP_OLDEST);
+    }
+
+    boolean hasAny() {
+        return messages != DestinationSettings.NO_LIMIT || hasBytes() || hasAge();
+    }
+
+    boolean hasBytes() {
+        return bytes != DestinationSettings.NO_LIMIT;
+    }
+
+    boolean hasAge() {
+        return ageMillis != DestinationSettings.NO_LIMIT;
+    }
+}

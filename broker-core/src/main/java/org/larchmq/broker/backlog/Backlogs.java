@@ -1,0 +1,147 @@
+package org.larchmq.broker.backlog;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the destinations that have limits, and does their measuring and dropping in small steps. Shard thread only. */
+public final class Backlogs {
+    private static final Logger LOG = LoggerFactory.getLogger(Backlogs.class);
+    private static final int SOON_MILLIS = 20;
+    private static final int ROUND_MILLIS = 1_000;
+    private static final int DESTINATIONS_PER_STEP = 100;
+    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int FEW = 64;
+
+    private final Foundation shard;
+    private final DestinationPolicy policy;
+    private final Dispatcher dispatcher;
+    private final Map<Destination, Backlog> known = new HashMap<>();
+    private final Set<Destination> due = new LinkedHashSet<>();
+    private final Set<Destination> dueNextRound = new LinkedHashSet<>();
+    private int sizeOfNextCleaning = FEW;
+    private boolean hasLimits;
+    private long settingsSeen = -1;
+    private boolean isLookPlanned;
+    private boolean isWorking;
+    private long nextWarningNanos;
+
+    public Backlogs(Foundation shard, DestinationPolicy policy, Dispatcher dispatcher) {
+        this.shard = shard;
+        this.policy = policy;
+        this.dispatcher = dispatcher;
+        this.nextWarningNanos = shard.clock().nanoTime();
+    }
+
+    private boolean hasLimits() {
+        if (settingsSeen == shard.state().settings().changes()) return hasLimits;
+        settingsSeen = shard.state().settings().changes();
+        hasLimits = policy.isSet(DestinationSettings.LIMIT_MESSAGES)
+                || policy.isSet(DestinationSettings.LIMIT_BYTES)
+                || policy.isSet(DestinationSettings.LIMIT_AGE);
+        return hasLimits;
+    }
+
+    /** Looks at the settings soon, once for many changes. */
+    public void settingsChanged() {
+        if (!isLookPlanned) shard.cycle().runLater(SOON_MILLIS, this::look);
+        isLookPlanned = true;
+    }
+
+    /** Finds the topics that drop messages, which they do even when nobody sends to them. */
+    public void look() {
+        isLookPlanned = false;
+        if (!hasLimits()) known.clear();
+        if (!hasLimits || !policy.isSet(DestinationSettings.WHEN_FULL)) return;
+        for (Destination destination : shard.state().destinations()) if (destination.isTopic()) due.add(destination);
+        start();
+    }
+
+    /** Returns the backlog of a destination, valid until the settings change; null when it has no limits. */
+    public Backlog of(Destination destination) {
+        if (!hasLimits()) return null;
+        if (known.size() >= sizeOfNextCleaning) {
+            known.keySet().removeIf(this::isGone);
+            sizeOfNextCleaning = Math.max(FEW, 2 * known.size());
+        }
+        BacklogLimits limits = BacklogLimits.of(destination, policy);
+        return known.compute(destination, (same, before) -> {
+            if (before != null && before.limits().equals(limits)) return before;
+            return limits.hasAny() ? new Backlog(this, shard, destination, limits) : null;
+        });
+    }
+
+    private boolean isGone(Destination destination) {
+        return shard.state().destination(destination.id()) != destination;
+    }
+
+    void tendSoon(Backlog backlog) {
+        due.add(backlog.destination());
+        start();
+    }
+
+    private void start() {
+        if (isWorking) return;
+        isWorking = true;
+        shard.cycle().runLater(SOON_MILLIS, this::step);
+    }
+
+    private void step() {
+        for (int i = 0; i < DESTINATIONS_PER_STEP && !due.isEmpty(); i++) {
+            Destination destination = due.iterator().next();
+            due.remove(destination);
+            Backlog backlog = isGone(destination) ? null : of(destination);
+            if (backlog == null || tend(backlog)) continue;
+            due.add(destination);
+            break;
+        }
+        isWorking = !due.isEmpty();
+        if (isWorking) shard.cycle().runLater(1, this::step);
+    }
+
+    /** Returns false when there is more to do than fits into a step. */
+    private boolean tend(Backlog backlog) {
+        if (!backlog.catchUp()) return false; // nothing is dropped on a guess
+        if (!backlog.limits().dropsOldest()) return true;
+        if (dueNextRound.isEmpty()) shard.cycle().runLater(ROUND_MILLIS, this::nextRound);
+        dueNextRound.add(backlog.destination());
+        Trim trim = new Trim(backlog, dispatcher, shard.clock().currentTimeMillis());
+        try {
+            dropped(backlog.destination(), trim.run());
+            return !trim.isSpent();
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            return true; // the next round tries again
+        }
+    }
+
+    private void nextRound() {
+        due.addAll(dueNextRound);
+        dueNextRound.clear();
+        start();
+    }
+
+    private void dropped(Destination topic, int messages) {
+        if (messages == 0) return;
+        topic.countDropped(messages);
+        shard.cycle().schedule();
+        long now = shard.clock().nanoTime();
+        if (now - nextWarningNanos < 0) return;
+        nextWarningNanos = now + WARNING_NANOS;
+        LOG.warn(
+                "Subscriptions of {} are over a limit and have lost {} messages so far (limit.whenFull=drop-oldest)."
+                        + " Remedy: consume faster, delete unused subscriptions, or raise the limit",
+                topic,
+                topic.droppedMessages());
+    }
+}

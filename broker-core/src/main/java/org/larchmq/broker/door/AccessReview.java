@@ -1,0 +1,58 @@
+package org.larchmq.broker.door;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.guard.Guard;
+import org.larchmq.broker.session.Client;
+import org.larchmq.message.ErrorCode;
+
+/**
+ * Applies changed rules to open sessions: ends those of removed users, and consumers that have lost their permission.
+ * Requests and messages need no review, because each is checked against the current rules. Shard thread only.
+ */
+public final class AccessReview {
+    private static final int INTERVAL_MILLIS = 100;
+    private static final int OBJECTS_PER_STEP = 1000;
+
+    private final Guard guard;
+    private final Sessions sessions;
+    private final CommitCycle cycle;
+    private final Set<OpenSession> waiting = new LinkedHashSet<>();
+    private AccessRules seen;
+
+    public AccessReview(Guard guard, Sessions sessions, CommitCycle cycle) {
+        this.guard = guard;
+        this.sessions = sessions;
+        this.cycle = cycle;
+    }
+
+    /** Begins to watch the rules, if they can change. */
+    public void begin() {
+        if (guard.access() != Access.UNRESTRICTED) step();
+    }
+
+    private void step() {
+        AccessRules current = guard.access().rules();
+        if (current != seen) {
+            seen = current;
+            waiting.addAll(sessions.all());
+            guard.forgetRemoved();
+        }
+        for (int left = OBJECTS_PER_STEP; left > 0 && !waiting.isEmpty(); ) {
+            OpenSession session = waiting.iterator().next();
+            waiting.remove(session);
+            left -= 1 + session.consumers().all().size();
+            if (!session.client().hasEnded()) review(session);
+        }
+        cycle.runLater(waiting.isEmpty() ? INTERVAL_MILLIS : 1, this::step);
+    }
+
+    private void review(OpenSession session) {
+        Client client = session.client();
+        if (guard.isRemoved(client.user())) client.output().close(ErrorCode.AUTHENTICATION, Guard.whyRemoved(client));
+        else session.consumers().endForbidden();
+    }
+}

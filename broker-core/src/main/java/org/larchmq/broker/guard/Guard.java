@@ -1,0 +1,84 @@
+package org.larchmq.broker.guard;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.backlog.Backlogs;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.session.Client;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+
+/** Lets sessions in, and keeps an account for each user. Shard thread only. */
+public final class Guard {
+    final Foundation shard;
+    final Backlogs backlogs;
+    private final Access access;
+    private final Map<String, Account> accounts = new HashMap<>();
+
+    public Guard(Foundation shard, Access access, Backlogs backlogs) {
+        this.shard = shard;
+        this.access = access;
+        this.backlogs = backlogs;
+    }
+
+    public Access access() {
+        return access;
+    }
+
+    /** Counts a new session in. @throws ProtocolException when its user is gone, or has too many connections */
+    public SessionGuard enter(Client client) {
+        if (isRemoved(client.user())) throw new ProtocolException(ErrorCode.AUTHENTICATION, whyRemoved(client));
+        Account account = accounts.get(client.user());
+        if (account == null) {
+            account = new Account(client.user(), access, shard.clock());
+            accounts.put(client.user(), account);
+        }
+        SessionGuard session = new SessionGuard(this, client, account);
+        session.checkRoom(UserLimit.CONNECTIONS);
+        session.count(UserLimit.CONNECTIONS, 1);
+        return session;
+    }
+
+    /** The account of a known user stays, so that connecting again does not reset the rates. */
+    void left(String user, Account account) {
+        if (account.used(UserLimit.CONNECTIONS) == 0
+                && access.rules().findUser(user).isEmpty()) accounts.remove(user);
+    }
+
+    /** Forgets the accounts of removed users that have no sessions. */
+    public void forgetRemoved() {
+        Map.copyOf(accounts).forEach(this::left);
+    }
+
+    /** Whether a user who has logged in does not exist any more. */
+    public boolean isRemoved(String user) {
+        if (access == Access.UNRESTRICTED || user.isEmpty() || user.equals(Caller.OWNER)) return false;
+        return access.rules().findUser(user).isEmpty();
+    }
+
+    public static String whyRemoved(Client client) {
+        return client.caller().who() + " was removed from the broker; ask its administrator";
+    }
+
+    /** @throws ProtocolException AUTHORIZATION when the client lacks a permission; the refusal is recorded */
+    public void require(Client client, Permission permission, DestinationKind kind, String name) {
+        AccessRules rules = access.rules();
+        if (rules.allows(client.caller(), permission, kind, name)) return;
+        String why = rules.decide(client.caller(), permission, kind, name).reason();
+        access.audit()
+                .record(AuditEvent.refused(
+                        client.caller(), permission.toString(), target(kind, name), "no permission"));
+        throw new ProtocolException(ErrorCode.AUTHORIZATION, why);
+    }
+
+    static String target(DestinationKind kind, String name) {
+        return (kind.isTemporary() ? "temporary://" : kind.isTopic() ? "topic://" : "queue://") + name;
+    }
+}

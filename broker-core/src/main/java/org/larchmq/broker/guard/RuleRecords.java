@@ -1,0 +1,93 @@
+package org.larchmq.broker.guard;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.journal.SettingEntry;
+import org.larchmq.broker.state.AccessRecords;
+
+/**
+ * The rules of a cluster as records of its log. A value consists of lines, since no name has a line break.
+ *
+ * <pre>
+ * | key             | lines of the value                                              |
+ * | rules/role/NAME | name; one per grant: permissions with commas, a space, pattern  |
+ * | rules/user/NAME | name; verifier; roles with commas; one per limit: name=number   |
+ * | rules/whole     | "yes". Written last: without it the other records do not count  |
+ * </pre>
+ */
+public final class RuleRecords {
+    private static final String ALL = "rules/", ROLE = "rules/role/", USER = "rules/user/", WHOLE = "rules/whole";
+
+    private RuleRecords() {}
+
+    /** Returns the rules that the records hold; empty when the log has none yet. */
+    public static Optional<AccessRules> read(AccessRecords records) {
+        if (!records.under(ALL).containsKey(WHOLE)) return Optional.empty();
+        List<User> users = new ArrayList<>();
+        List<Role> roles = new ArrayList<>();
+        records.under(ALL).forEach((key, value) -> {
+            if (key.startsWith(USER)) users.add(user(value.split("\n", -1)));
+            else if (key.startsWith(ROLE)) roles.add(role(value.split("\n", -1)));
+        });
+        return Optional.of(AccessRules.of(users, roles));
+    }
+
+    private static User user(String[] lines) {
+        Map<UserLimit, Long> limits = new HashMap<>();
+        for (int i = 3; i < lines.length; i++) {
+            String[] limit = lines[i].split("=");
+            limits.put(UserLimit.parse(limit[0]), Long.parseLong(limit[1]));
+        }
+        return new User(lines[0], lines[1], lines[2].isEmpty() ? Set.of() : Set.of(lines[2].split(",")), limits);
+    }
+
+    private static Role role(String[] lines) {
+        return new Role(
+                lines[0],
+                Stream.of(lines)
+                        .skip(1)
+                        .map(line -> line.split(" ", 2))
+                        .map(grant -> Grant.of(grant[0], grant[1]))
+                        .toList());
+    }
+
+    /** Returns the entries that make the records hold other rules, in an order in which no user ever has a missing role. */
+    public static List<SettingEntry.AccessChanged> changes(AccessRecords records, AccessRules wanted) {
+        Map<String, String> before = records.under(ALL);
+        Map<String, String> after = new LinkedHashMap<>();
+        for (Role role : wanted.roles()) after.put(ROLE + role.name(), text(role));
+        for (User user : wanted.users()) after.put(USER + user.name(), text(user));
+        for (String kind : List.of(USER, ROLE)) {
+            for (String key : before.keySet()) if (key.startsWith(kind)) after.putIfAbsent(key, "");
+        }
+        after.put(WHOLE, "yes");
+        return after.entrySet().stream()
+                .filter(record -> !record.getValue().equals(before.get(record.getKey())))
+                .map(record -> new SettingEntry.AccessChanged(record.getKey(), record.getValue()))
+                .toList();
+    }
+
+    private static String text(Role role) {
+        StringBuilder text = new StringBuilder(role.name());
+        for (Grant grant : role.grants()) text.append("\n" + grant.permissionList() + " " + grant.pattern());
+        return text.toString();
+    }
+
+    private static String text(User user) {
+        StringBuilder text =
+                new StringBuilder(user.name() + "\n" + user.verifier() + "\n" + String.join(",", user.roles()));
+        user.limits().forEach((limit, value) -> text.append("\n" + limit + "=" + value));
+        return text.toString();
+    }
+}

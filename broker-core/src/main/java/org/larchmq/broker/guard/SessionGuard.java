@@ -1,0 +1,230 @@
+package org.larchmq.broker.guard;
+
+import java.util.List;
+import java.util.Map;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.backlog.Backlog;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.SettingEntry;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.RunTimeSettings;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
+
+/** Checks what one session does against the permissions and limits of its user, and slows it down. Shard thread only. */
+public final class SessionGuard {
+    /** A paused connection gets no answers to its heartbeats, and must not take the broker for dead. */
+    private static final int MAX_PAUSE_MILLIS = 500;
+
+    /** A user who is still so far ahead of the rates after a pause is refused. */
+    private static final int MAX_AHEAD_MILLIS = 5_000;
+
+    /** A client that repeats a forbidden request is paused after so many refusals. */
+    private static final int REFUSALS_PER_PAUSE = 10;
+
+    private static final String RAISE = "have the limit raised with `larchmq user set`";
+
+    private final Guard room;
+    private final Foundation shard;
+    private final Access access;
+    private final Client client;
+    private final Account account;
+    private boolean isPaused;
+    private int refusals;
+
+    SessionGuard(Guard room, Client client, Account account) {
+        this.room = room;
+        this.shard = room.shard;
+        this.access = room.access();
+        this.client = client;
+        this.account = account;
+    }
+
+    /** Counts the session out. Call once. */
+    public void ended() {
+        count(UserLimit.CONNECTIONS, -1);
+        room.left(client.user(), account);
+    }
+
+    // ---- permissions
+
+    public boolean allows(Permission permission, DestinationKind kind, String name) {
+        return access.rules().allows(client.caller(), permission, kind, name);
+    }
+
+    /** @throws ProtocolException AUTHORIZATION when the user lacks the permission */
+    public void require(Permission permission, DestinationKind kind, String name) {
+        try {
+            room.require(client, permission, kind, name);
+        } catch (ProtocolException e) {
+            if (++refusals % REFUSALS_PER_PAUSE == 0) pause(MAX_PAUSE_MILLIS);
+            throw e;
+        }
+    }
+
+    /** Records that the session has used a permission. */
+    public void audit(Permission used, Destination destination) {
+        if (access == Access.UNRESTRICTED || destination.kind().isTemporary()) return;
+        access.audit()
+                .record(AuditEvent.ok(
+                        client.caller(), used.toString(), Guard.target(destination.kind(), destination.name()), ""));
+    }
+
+    // ---- counted limits
+
+    /** @throws ProtocolException LIMIT_REACHED when the user may not have one more */
+    public void checkRoom(UserLimit limit) {
+        long most = account.limit(limit);
+        if (most == 0) return;
+        long used = account.used(limit) + (limit == UserLimit.DESTINATIONS ? createdDestinations() : 0);
+        if (used < most) return;
+        String remedy = limit == UserLimit.DESTINATIONS ? "delete" : "close";
+        Answer.Refused refused = overLimit(
+                limit.toString(),
+                client.caller().who() + " is at the limit " + limit + "=" + most + "; " + remedy + " some, or "
+                        + RAISE);
+        throw new ProtocolException(refused.code(), refused.why());
+    }
+
+    /** Counts things that end with the session. */
+    public void count(UserLimit limit, int more) {
+        account.count(limit, more);
+    }
+
+    /** Notes in the log who has created a permanent destination, if that user has a limit. */
+    public void created(Destination destination) {
+        audit(Permission.CREATE, destination);
+        if (account.limit(UserLimit.DESTINATIONS) == 0) return;
+        String id = Integer.toString(destination.id());
+        shard.journal().append(new SettingEntry.AccessChanged(createdPrefix() + id, id));
+    }
+
+    /** Counts the destinations that the user has created, and drops the notes about deleted ones. */
+    private int createdDestinations() {
+        Map<String, String> notes = shard.state().settings().access().under(createdPrefix());
+        for (String id : List.copyOf(notes.values())) {
+            if (shard.state().destination(Integer.parseInt(id)) != null) continue;
+            shard.journal().append(new SettingEntry.AccessChanged(createdPrefix() + id, ""));
+            shard.cycle().schedule();
+        }
+        return notes.size();
+    }
+
+    private String createdPrefix() {
+        return "created/" + client.user() + "\n";
+    }
+
+    // ---- sending
+
+    /** Makes what checks the session's messages to a destination. @param isOwn whether it is a temporary one of the session */
+    public SendPermit permitFor(Destination destination, boolean isOwn) {
+        return new SendPermit(destination, isOwn);
+    }
+
+    /**
+     * Says why the body of a large message is not worth storing; null when it is. Its destination is named only after it.
+     *
+     * @param hasOwnDestination whether the session has a temporary destination, to which it may always send
+     */
+    public Answer.Refused whyNoUpload(boolean hasOwnDestination) {
+        if (hasOwnDestination
+                || !access.rules().patterns(client.caller(), Permission.SEND).isEmpty()) return whyTooFast();
+        access.audit().record(AuditEvent.refused(client.caller(), "send", "", "no permission"));
+        return new Answer.Refused(
+                ErrorCode.AUTHORIZATION,
+                client.caller().who()
+                        + " has the permission 'send' on no destination; an administrator can grant it with"
+                        + " `larchmq permission grant ROLE send PATTERN`");
+    }
+
+    /** Counts what the session sends against its user's rates, and pauses it when it is ahead of them. */
+    public void charge(int messages, int bytes) {
+        if (!account.hasRate()) return;
+        account.charge(messages, bytes);
+        pause(account.aheadMillis());
+    }
+
+    /** The request that has caused a pause is taken whole, so that a large transaction is possible at any rate. */
+    private Answer.Refused whyTooFast() {
+        if (isPaused || !account.hasRate() || account.aheadMillis() <= MAX_AHEAD_MILLIS) return null;
+        return overLimit(
+                account.rates(),
+                client.caller().who() + " sends faster than the limit " + account.rates()
+                        + " allows; send again later, or " + RAISE);
+    }
+
+    private Answer.Refused overLimit(String target, String why) {
+        access.audit().record(AuditEvent.refused(client.caller(), "limit", target, why));
+        return new Answer.Refused(ErrorCode.LIMIT_REACHED, why);
+    }
+
+    private void pause(long millis) {
+        if (millis <= 0 || isPaused) return;
+        isPaused = true;
+        client.output().hold();
+        shard.cycle().runLater(Math.min(millis, MAX_PAUSE_MILLIS), () -> {
+            isPaused = false;
+            if (!client.hasEnded()) client.output().goOn();
+        });
+    }
+
+    /** Checks the messages to one destination. Without limits that costs three comparisons each. */
+    public final class SendPermit {
+        private final Destination destination;
+        private final boolean isOwn;
+        private final RunTimeSettings settings = shard.state().settings();
+        private AccessRules rulesSeen;
+        private long settingsSeen;
+        private boolean isAllowed;
+        private Backlog backlog; // null without limits
+        private boolean isFree;
+
+        private SendPermit(Destination destination, boolean isOwn) {
+            this.destination = destination;
+            this.isOwn = isOwn;
+        }
+
+        public Destination destination() {
+            return destination;
+        }
+
+        /** Counts a message against the limits. Returns why it is refused; null when it is taken. */
+        public Answer.Refused admit(MessageRef message) {
+            if (rulesSeen != access.rules() || settingsSeen != settings.changes()) renew();
+            return isFree ? null : check(message);
+        }
+
+        private void renew() {
+            rulesSeen = access.rules();
+            settingsSeen = settings.changes();
+            isAllowed = isOwn || allows(Permission.SEND, destination.kind(), destination.name());
+            backlog = room.backlogs.of(destination);
+            isFree = isAllowed && backlog == null && !account.hasRate();
+        }
+
+        private Answer.Refused check(MessageRef message) {
+            try {
+                if (!isAllowed) room.require(client, Permission.SEND, destination.kind(), destination.name());
+            } catch (ProtocolException e) {
+                return new Answer.Refused(e.code(), e.getMessage());
+            }
+            Answer.Refused tooFast =
+                    message.isLarge() ? null : whyTooFast(); // a large one was asked about when it began
+            if (tooFast != null) return tooFast;
+            int pauseMillis = backlog == null ? 0 : backlog.admit(message);
+            if (pauseMillis == Backlog.FULL)
+                return overLimit(Guard.target(destination.kind(), destination.name()), backlog.whyFull());
+            charge(1, message.size());
+            pause(pauseMillis);
+            return null;
+        }
+    }
+}

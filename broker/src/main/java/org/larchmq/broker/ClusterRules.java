@@ -1,0 +1,108 @@
+package org.larchmq.broker;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.RuleStore;
+import org.larchmq.broker.guard.RuleRecords;
+import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.state.AccessRecords;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.store.io.StoreException;
+
+/**
+ * The users and roles of a cluster, which are in its log so that a new leader knows what the old one did. The first leader
+ * writes those of its file there. Until the log has said anything, nobody is known.
+ */
+final class ClusterRules implements RuleStore {
+    /** How often {@link #look} is to be called. */
+    static final int LOOK_MILLIS = 100;
+
+    private static final int COMMIT_MILLIS = 10_000;
+
+    private final ShardLoop loop;
+
+    private final Supplier<ShardRuntime> leading;
+    private volatile AccessRules rules = AccessRules.CLOSED;
+    private AccessRules first;
+    private AccessRecords records; // null until the store is open
+    private long changesSeen;
+    private boolean isInLog;
+
+    /** @param leading the shard that serves clients here; null while there is none */
+    ClusterRules(ShardLoop loop, Supplier<ShardRuntime> leading) {
+        this.loop = loop;
+
+        this.leading = leading;
+    }
+
+    /** Becomes the store of a broker's rules, if it keeps any. */
+    void takeOver(Access access) {
+        first = access.keepIn(this).orElse(null);
+    }
+
+    @Override
+    public AccessRules rules() {
+        return rules;
+    }
+
+    /** Takes up what the log says. On the shard's loop, and before a new leader serves anybody. */
+    void look() {
+        if (first == null) return;
+        read();
+        if (!isInLog) store(none -> first, new CompletableFuture<>());
+    }
+
+    /** Reads from another state from now on. On the shard's loop. */
+    void opened(ShardState state) {
+        records = state.settings().access();
+        changesSeen = -1;
+    }
+
+    private void read() {
+        if (records == null || records.changes() == changesSeen) return;
+        changesSeen = records.changes();
+        Optional<AccessRules> found = RuleRecords.read(records);
+        isInLog = found.isPresent();
+        if (isInLog && !found.get().equals(rules)) rules = found.get();
+    }
+
+    @Override
+    public CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.execute(() -> store(current -> change.apply(isInLog ? current : first), done));
+        loop.executeLater(
+                () -> done.completeExceptionally(new IllegalStateException(
+                        "the cluster has not confirmed the change, which may or may not count; check `larchmq cluster status`,"
+                                + " then repeat it")),
+                COMMIT_MILLIS);
+        return done;
+    }
+
+    private void store(UnaryOperator<AccessRules> change, CompletableFuture<Void> done) {
+        ShardRuntime runtime = leading.get();
+        if (runtime == null || runtime.shard().isEnding()) {
+            done.completeExceptionally(new IllegalStateException(
+                    "only the leader of a cluster changes users and roles; `larchmq cluster status` names it"));
+            return;
+        }
+        AccessRules changed;
+        try {
+            changed = change.apply(rules);
+        } catch (RuntimeException refused) { // the caller's own, which must not end the shard
+            done.completeExceptionally(refused);
+            return;
+        }
+        try {
+            runtime.shard().store(changed, () -> done.complete(null));
+        } catch (StoreException e) {
+            done.completeExceptionally(new IllegalStateException(e.getMessage(), e));
+            if (!e.error().isPassing()) throw e;
+        }
+        read();
+    }
+}

@@ -1,0 +1,67 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.User;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "role",
+        description = {"Add, remove or list roles.", "Permissions are granted to roles, and users have roles."},
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {RoleCommand.Add.class, RoleCommand.Remove.class, RoleCommand.ListRoles.class})
+final class RoleCommand extends GroupCommand {
+    @Command(name = "add", description = "Add a role without permissions.", mixinStandardHelpOptions = true)
+    static final class Add extends RulesCommand {
+        @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
+        private String name;
+
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            boolean exists =
+                    editor.rules().roles().stream().anyMatch(role -> role.name().equals(name));
+            editor.addRole(name);
+            say(exists ? "Role '" + name + "' exists already" : "Added role '" + name + "'");
+        }
+    }
+
+    @Command(name = "remove", description = "Remove a role that no user has.", mixinStandardHelpOptions = true)
+    static final class Remove extends RulesCommand {
+        @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
+        private String name;
+
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            editor.removeRole(name);
+            say("Removed role '" + name + "'");
+        }
+    }
+
+    @Command(name = "list", description = "List the roles, and who has them.", mixinStandardHelpOptions = true)
+    static final class ListRoles extends RulesCommand {
+        @Override
+        void run(RuleEditor editor) throws IOException {
+            AccessRules rules = editor.rules();
+            List<List<String>> rows = new ArrayList<>();
+            for (Role role : rules.roles()) {
+                rows.add(List.of(role.name(), role.isBuiltIn() ? "built in" : "added", holders(rules, role.name())));
+            }
+            table(List.of("name", "origin", "users"), rows);
+        }
+
+        private static String holders(AccessRules rules, String role) {
+            if (role.equals(Role.EVERYBODY)) return "(every client)";
+            if (role.equals(Role.LOOPBACK)) return "(clients on the broker's machine)";
+            return rules.users().stream()
+                    .filter(user -> user.roles().contains(role))
+                    .map(User::name)
+                    .collect(Collectors.joining(","));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package org.larchmq.server.cli;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.security.AuditFile;
+import org.larchmq.server.security.SecuritySettings;
+import org.larchmq.server.security.UsersFile;
+
+/** Edits the users file of a broker that cannot be asked, and records that in its audit file. */
+final class RulesInFile implements RuleEditor {
+    private final SecuritySettings settings;
+    private final UsersFile file;
+
+    RulesInFile(SecuritySettings settings) {
+        this.settings = settings;
+        this.file = new UsersFile(settings.usersFile());
+    }
+
+    @Override
+    public AccessRules rules() {
+        return file.rules();
+    }
+
+    @Override
+    public void putUser(String name, String password, List<String> roles, Map<UserLimit, Long> limits) {
+        String verifier = password == null ? null : ScramVerifier.of(password).text();
+        String detail = (password == null ? "" : "new password ")
+                + (roles == null ? "" : "roles " + roles + " ")
+                + (limits.isEmpty() ? "" : "limits " + limits);
+        UnaryOperator<User> edit = user -> user.withVerifier(verifier == null ? user.verifier() : verifier)
+                .withRoles(roles == null ? user.roles() : roles)
+                .withLimits(limits);
+        change("user.set", name, detail.strip(), rules -> rules.withUser(name, edit));
+    }
+
+    @Override
+    public void removeUser(String name) {
+        change("user.remove", name, "", rules -> rules.withoutUser(name));
+    }
+
+    @Override
+    public void addRole(String name) {
+        change("role.add", name, "", rules -> rules.withRole(name));
+    }
+
+    @Override
+    public void removeRole(String name) {
+        change("role.remove", name, "", rules -> rules.withoutRole(name));
+    }
+
+    @Override
+    public void grant(String role, Grant grant) {
+        change("permission.grant", role, grant.toString(), rules -> rules.grant(role, grant));
+    }
+
+    @Override
+    public void revoke(String role, Grant grant) {
+        change("permission.revoke", role, grant.toString(), rules -> rules.revoke(role, grant));
+    }
+
+    private void change(String action, String target, String detail, UnaryOperator<AccessRules> change) {
+        try {
+            file.change(change).join();
+        } catch (CompletionException e) {
+            throw (RuntimeException) e.getCause();
+        }
+        try (AuditFile audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis)) {
+            audit.record(AuditEvent.ok(AuditFile.BY_FILE, action, target, detail));
+        }
+    }
+}

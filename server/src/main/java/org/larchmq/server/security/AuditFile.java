@@ -1,0 +1,235 @@
+package org.larchmq.server.security;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.larchmq.broker.access.Audit;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes audit events as JSON lines on a thread of its own, into a fixed number of files of which the oldest is dropped. Events
+ * that the rate limit, a full queue or a full disk keep out are counted in a later line. Safe from any thread.
+ */
+public final class AuditFile implements Audit, AutoCloseable {
+    /** Who changes the users file directly. */
+    public static final Caller BY_FILE = new Caller(Caller.OWNER, "", "file", false);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+    private static final int FILES = 8;
+    private static final int MAX_WAITING = 10_000;
+    private static final int MAX_FIELD_CHARACTERS = 1_100;
+    private static final int MAX_REFUSED_FIELD_CHARACTERS = 200;
+    private static final int MAX_LINES_BACK = 20_000;
+    private static final int SUMMARY_SECONDS = 60;
+    private static final int FLUSH_SECONDS = 3;
+
+    private final Path file;
+    private final long fileBytes;
+    private final LongSupplier clockMillis;
+    private final ScheduledExecutorService writer =
+            new ScheduledThreadPoolExecutor(1, PasswordChecks.daemons("larchmq-audit"));
+    private boolean isFailing; // the writer's
+
+    // guarded by this
+    private final AuditRate rate = new AuditRate();
+    private final List<Timed> waiting = new ArrayList<>();
+    private final long[] logins = new long[AuditEvent.Result.values().length];
+    private long omitted;
+
+    private record Timed(long millis, AuditEvent event) {}
+
+    /** Touches no file before the first event. @param totalBytes the size of all files together */
+    public AuditFile(Path file, long totalBytes, LongSupplier clockMillis) {
+        this.file = file;
+        this.fileBytes = totalBytes / FILES;
+        this.clockMillis = clockMillis;
+        writer.scheduleWithFixedDelay(this::writeAll, SUMMARY_SECONDS, SUMMARY_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public synchronized void record(AuditEvent event) {
+        if (event.action().equals(AuditEvent.LOGIN)) logins[event.result().ordinal()]++;
+        long now = clockMillis.getAsLong();
+        if (writer.isShutdown() || waiting.size() >= MAX_WAITING || !rate.admits(event, now)) {
+            omitted++;
+            return;
+        }
+        if (waiting.isEmpty()) writer.execute(this::writeWaiting);
+        waiting.add(new Timed(now, event));
+    }
+
+    @Override
+    public synchronized long logins(AuditEvent.Result result) {
+        return logins[result.ordinal()];
+    }
+
+    private void writeWaiting() {
+        List<Timed> events;
+        synchronized (this) {
+            events = List.copyOf(waiting);
+            waiting.clear();
+        }
+        for (Timed event : events) if (!append(event)) addOmitted(1);
+    }
+
+    private void writeAll() {
+        writeWaiting();
+        long count = addOmitted(0);
+        if (count == 0) return;
+        AuditEvent summary = new AuditEvent(
+                new Caller("", "", "", false),
+                "audit.omitted",
+                "",
+                count,
+                AuditEvent.Result.OK,
+                "over the rate limit, or not writable");
+        if (append(new Timed(clockMillis.getAsLong(), summary))) addOmitted(-count);
+    }
+
+    private synchronized long addOmitted(long more) {
+        omitted += more;
+        return omitted;
+    }
+
+    /** Opens the file for each line, so that other programs may move it away. Returns whether the line was written. */
+    private boolean append(Timed event) {
+        ByteBuffer line = StandardCharsets.UTF_8.encode(json(event));
+        try {
+            if (Files.exists(file) && Files.size(file) + line.remaining() > fileBytes) rotate();
+            try (FileChannel out = PrivateFile.open(file)) {
+                long end = out.size();
+                try {
+                    while (line.hasRemaining()) out.write(line);
+                } finally {
+                    if (line.hasRemaining()) out.truncate(end); // half a line would spoil the next one
+                }
+            }
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing)
+                LOG.error(
+                        "Audit events are lost, because {} cannot be written: {}. Remedy: check its disk and permissions",
+                        file,
+                        e.toString());
+            isFailing = true;
+        }
+        return !isFailing;
+    }
+
+    private void rotate() throws IOException {
+        for (int age = FILES - 2; age >= 0; age--) {
+            if (Files.exists(file(age))) Files.move(file(age), file(age + 1), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private Path file(int age) {
+        return age == 0 ? file : file.resolveSibling(file.getFileName() + "." + age);
+    }
+
+    private static String json(Timed timed) {
+        AuditEvent event = timed.event;
+        int most = event.result() == AuditEvent.Result.OK ? MAX_FIELD_CHARACTERS : MAX_REFUSED_FIELD_CHARACTERS;
+        StringBuilder line = new StringBuilder("{\"time\":\"")
+                .append(Instant.ofEpochMilli(timed.millis))
+                .append('"');
+        field(line, "user", event.caller().user(), most);
+        field(line, "address", event.caller().address(), most);
+        field(line, "via", event.caller().via(), most);
+        field(line, "action", event.action(), most);
+        field(line, "target", event.target(), most);
+        line.append(",\"count\":").append(event.count());
+        field(line, "result", event.result().name().toLowerCase(Locale.ROOT), most);
+        field(line, "detail", String.valueOf(event.detail()), most);
+        return line.append("}\n").toString();
+    }
+
+    /** Escapes more than JSON asks for: also what could reorder or hide text on a terminal. */
+    private static void field(StringBuilder line, String name, String value, int mostCharacters) {
+        line.append(",\"").append(name).append("\":\"");
+        int end = line.length() + mostCharacters;
+        int at = 0;
+        for (; at < value.length() && line.length() < end; at++) {
+            char c = value.charAt(at);
+            if (c == '"' || c == '\\') line.append('\\').append(c);
+            else if (c >= ' ' && c <= '~' || Character.isLetter(c)) line.append(c);
+            else line.append("\\u").append(HexFormat.of().toHexDigits(c));
+        }
+        line.append(at < value.length() ? "...\"" : "\"");
+    }
+
+    @Override
+    public List<String> newest(String containing, int skip, int limit) {
+        await(this::writeWaiting);
+        int wanted = (int) Math.min(MAX_LINES_BACK, (long) skip + limit);
+        List<String> found = new ArrayList<>();
+        for (int age = 0; age < FILES && found.size() < wanted; age++)
+            found.addAll(lastLines(file(age), containing, wanted - found.size()));
+        return found.subList(Math.min(skip, found.size()), found.size());
+    }
+
+    private static Deque<String> lastLines(Path file, String containing, int most) {
+        Deque<String> last = new ArrayDeque<>();
+        try (BufferedReader in =
+                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                int start = line.lastIndexOf("{\"time\":"); // a loss of power may have left part of a line before it
+                if (start >= 0 && line.endsWith("\"}") && line.contains(containing))
+                    last.addFirst(line.substring(start));
+                if (last.size() > most) last.removeLast();
+            }
+            return last;
+        } catch (NoSuchFileException e) {
+            return last;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the audit file " + file + " cannot be read; check its permissions", e);
+        }
+    }
+
+    @Override
+    public void flush() {
+        await(this::writeAll);
+    }
+
+    private void await(Runnable work) {
+        try {
+            writer.submit(work).get(FLUSH_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            LOG.debug("The audit file is behind", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        flush();
+        synchronized (this) {
+            writer.shutdown();
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package org.larchmq.server.security;
+
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Audit;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Mechanism;
+import org.larchmq.broker.access.RuleStore;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.scram.ScramVerifier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The users, permissions and audit of a running broker. Safe from any thread. */
+public final class Security implements Authenticator, Access, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Security.class);
+    private static final int REFRESH_MILLIS = 250;
+
+    private final SecuritySettings settings;
+    private final LocalSecret localSecret;
+    private final UsersFile file;
+    private final AuditFile audit;
+    private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
+    private final ScheduledExecutorService watch =
+            new ScheduledThreadPoolExecutor(1, PasswordChecks.daemons("larchmq-users-file"));
+    private volatile RuleStore store; // null in a cluster until its log is open
+    private ScramVerifier nobody; // guarded by this
+
+    /**
+     * @param isInCluster whether the file only says what a new cluster begins with
+     * @throws UsersFileException when the users file is there and cannot be used
+     */
+    public Security(SecuritySettings settings, LocalSecret localSecret, boolean isInCluster) {
+        this.settings = settings;
+        this.localSecret = localSecret;
+        file = new UsersFile(settings.usersFile());
+        file.secure();
+        store = isInCluster ? null : file;
+        audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis);
+        watch.scheduleWithFixedDelay(this::refresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Takes up a change of the file. */
+    void refresh() {
+        if (!file.refresh()) return;
+        if (store != file) {
+            LOG.warn(
+                    "The change of {} has no effect: a cluster keeps its users in its log. Remedy: use `larchmq user`,"
+                            + " `role` and `permission` while the cluster runs",
+                    settings.usersFile());
+            return;
+        }
+        file.secure();
+        audit.record(AuditEvent.ok(
+                AuditFile.BY_FILE, "users.reload", settings.usersFile().toString(), ""));
+    }
+
+    // ---- logins
+
+    @Override
+    public CompletionStage<Boolean> authenticate(String user, String password) {
+        if (user.isEmpty()) return CompletableFuture.completedFuture(letsAnyoneIn());
+        if (user.equals(LocalSecret.USER)) return CompletableFuture.completedFuture(localSecret.matches(password));
+        return passwords.check(user, password);
+    }
+
+    @Override
+    public boolean letsAnyoneIn() {
+        return settings.allowsAnonymous();
+    }
+
+    @Override
+    public Set<Mechanism> mechanisms() {
+        return settings.mechanisms();
+    }
+
+    /** Does the same work for known and unknown users. Decoys derive from a real verifier, so they outlive a restart. */
+    @Override
+    public ScramVerifier verifierOf(String user) {
+        AccessRules rules = rules();
+        ScramVerifier model = rules.users().stream()
+                .map(User::verifier)
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .map(ScramVerifier::parse)
+                .orElseGet(this::nobody);
+        String decoy = model.decoyFor(user).text();
+        return ScramVerifier.parse(rules.findUser(user)
+                .map(User::verifier)
+                .filter(text -> !text.isEmpty())
+                .orElse(decoy));
+    }
+
+    private synchronized ScramVerifier nobody() {
+        if (nobody == null) nobody = ScramVerifier.ofNobody();
+        return nobody;
+    }
+
+    @Override
+    public Optional<String> userOf(X509Certificate certificate) {
+        if (settings.userFromSubject() == null) return Optional.empty();
+        return settings.userFromSubject()
+                .userOf(certificate.getSubjectX500Principal())
+                .flatMap(rules()::findUser)
+                .map(User::name);
+    }
+
+    // ---- rules
+
+    @Override
+    public Access access() {
+        return this;
+    }
+
+    @Override
+    public AccessRules rules() {
+        RuleStore current = store;
+        return current == null ? AccessRules.CLOSED : current.rules();
+    }
+
+    @Override
+    public CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
+        if (store != null) return store.change(change);
+        return CompletableFuture.failedFuture(
+                new IllegalStateException("this broker has not joined its cluster yet; try again when it is ready"));
+    }
+
+    @Override
+    public Optional<AccessRules> keepIn(RuleStore log) {
+        store = log;
+        return Optional.of(file.rules());
+    }
+
+    @Override
+    public Audit audit() {
+        return audit;
+    }
+
+    @Override
+    public void close() {
+        watch.shutdown();
+        passwords.close();
+        audit.close();
+    }
+}

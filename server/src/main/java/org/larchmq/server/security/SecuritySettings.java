@@ -1,0 +1,25 @@
+package org.larchmq.server.security;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.larchmq.broker.access.Mechanism;
+
+/**
+ * The settings about logins and the audit.
+ *
+ * @param userFromSubject finds the user in a client's certificate; null when certificates stand for no user
+ * @param auditBytes      the size of all audit files together
+ */
+public record SecuritySettings(
+        boolean allowsAnonymous,
+        Set<Mechanism> mechanisms,
+        SubjectPattern userFromSubject,
+        Path usersFile,
+        Path auditFile,
+        long auditBytes) {
+    public SecuritySettings {
+        mechanisms = Set.copyOf(mechanisms);
+        if (auditBytes < 1 << 20 || auditBytes > 1 << 30)
+            throw new IllegalArgumentException("security.auditSize must be from 1MiB to 1GiB");
+    }
+}

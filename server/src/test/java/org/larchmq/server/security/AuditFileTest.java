@@ -1,0 +1,76 @@
+package org.larchmq.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+
+class AuditFileTest {
+    private static final Caller ALICE = new Caller("alice", "192.0.2.1", "tls", false);
+
+    @TempDir
+    private Path directory;
+
+    private Path file;
+    private AuditFile audit;
+
+    @BeforeEach
+    void open() {
+        file = directory.resolve("audit.jsonl");
+        audit = new AuditFile(file, 64 << 10, () -> 0);
+    }
+
+    @AfterEach
+    void close() {
+        audit.close();
+    }
+
+    @Test
+    void aNameCannotForgeALine() throws Exception {
+        audit.record(AuditEvent.ok(ALICE, "browse", "a\"}\n\\\u202E", ""));
+        audit.flush();
+        assertThat(Files.readAllLines(file))
+                .containsExactly(
+                        "{\"time\":\"1970-01-01T00:00:00Z\",\"user\":\"alice\",\"address\":\"192.0.2.1\",\"via\":\"tls\","
+                                + "\"action\":\"browse\",\"target\":\"a\\\"}\\u000a\\\\\\u202e\",\"count\":0,\"result\":\"ok\",\"detail\":\"\"}");
+        assertThat(PrivateFile.isOpenToOthers(file)).isFalse();
+    }
+
+    @Test
+    void aFloodOfRefusalsIsCountedAndHidesNoChange() {
+        for (int i = 0; i < 10_000; i++) {
+            audit.record(AuditEvent.refused(new Caller("u" + i, "192.0.2.9", "tls", false), AuditEvent.LOGIN, "", ""));
+        }
+        audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
+        audit.flush();
+        assertThat(audit.newest("", 0, 500)).hasSize(22).first().asString().contains("audit.omitted", "\"count\":9980");
+        assertThat(audit.logins(AuditEvent.Result.REFUSED)).isEqualTo(10_000);
+    }
+
+    @Test
+    void theFilesAreBoundedAndReadFromTheNewestLineBack() throws Exception {
+        for (int i = 0; i < 600; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "u" + i, ""));
+        SecuredBroker.await(() -> !audit.newest("u599", 0, 1).isEmpty());
+        assertThat(audit.newest("", 100, 1)).singleElement().asString().contains("u499");
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files.mapToLong(each -> each.toFile().length()).sum()).isLessThanOrEqualTo(64 << 10);
+        }
+    }
+
+    @Test
+    void eventsThatCouldNotBeWrittenAreCountedLater() throws Exception {
+        Files.createDirectory(file);
+        audit.record(AuditEvent.ok(ALICE, "user.set", "bob", ""));
+        audit.flush();
+        Files.delete(file);
+        audit.flush();
+        assertThat(Files.readString(file)).contains("audit.omitted", "\"count\":1");
+    }
+}

@@ -1,0 +1,175 @@
+package org.larchmq.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Mechanism;
+import org.larchmq.broker.settings.TlsSettings;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
+import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Frames;
+
+/** TLS with users, changing certificates and hostile peers. {@code -Dlarchmq.certificates=20} changes the certificate 20 times. */
+class SecuredTlsTest {
+    private static final int SENDERS = 50;
+
+    @TempDir
+    static Path directory;
+
+    private static List<TlsFiles> certificates;
+    private static Path trust;
+    private static SecuredBroker server;
+
+    @BeforeAll
+    static void start() throws Exception {
+        certificates = List.of(
+                SelfSigned.write(directory.resolve("a"), List.of("shop", "localhost"), 2),
+                SelfSigned.write(directory.resolve("b"), List.of("stranger", "localhost"), 2));
+        trust = Files.writeString(
+                directory.resolve("trust.pem"),
+                Files.readString(certificates.get(0).certificate())
+                        + Files.readString(certificates.get(1).certificate()));
+        Path current = show(certificates.get(0));
+        TlsFiles files = TlsFiles.of(current.resolve("certificate.pem"), current.resolve("key.pem"), trust);
+        server = new SecuredBroker(
+                directory, new TlsSettings(0, files, TlsSettings.ClientCertificates.ASKED, false), Mechanism.values());
+        server.addUser("shop", "all", "shop.#");
+        server.addUser("alice", "all", "#");
+    }
+
+    /** Swaps a symbolic link, as Kubernetes does. */
+    private static Path show(TlsFiles files) throws IOException {
+        Path link = Files.createSymbolicLink(
+                directory.resolve("next"), files.certificate().getParent());
+        return Files.move(link, directory.resolve("current"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    private static JMSContext connect(String options) {
+        return new LarchConnectionFactory("tls://localhost:" + server.broker.tlsPort() + "?trust=" + trust + options)
+                .createContext();
+    }
+
+    private static JMSContext alice() {
+        return connect("&user=alice&password=" + SecuredBroker.PASSWORD);
+    }
+
+    private static String showing(int index) {
+        return "&certificate=" + certificates.get(index).certificate() + "&key="
+                + certificates.get(index).key();
+    }
+
+    private static SSLSocket socket() throws Exception {
+        return (SSLSocket) new CurrentTls(TlsFiles.of(null, null, trust))
+                .read()
+                .context()
+                .getSocketFactory()
+                .createSocket("localhost", server.broker.tlsPort());
+    }
+
+    @Test
+    void aCertificateStandsForItsUserAndNoOther() {
+        try (JMSContext shop = connect(showing(0))) {
+            shop.createProducer().send(shop.createQueue("shop.orders"), "x");
+            assertThatThrownBy(() -> shop.createProducer().send(shop.createQueue("other"), "x"))
+                    .hasMessageContaining("user 'shop' lacks");
+        }
+        assertThatThrownBy(() -> connect(showing(0) + "&user=alice")).hasMessageContaining("not accepted");
+        assertThatThrownBy(() -> connect(showing(1)))
+                .hasMessage(
+                        "the client's certificate stands for no user of the broker; give a user and a password, or check"
+                                + " tls.userFromSubject and `larchmq user list`");
+    }
+
+    @Test
+    void openConnectionsGoOnWhileNewOnesGetTheNewCertificate() throws Exception {
+        List<JMSContext> senders =
+                Stream.generate(SecuredTlsTest::alice).limit(SENDERS).toList();
+        long longestNanos = 0;
+        try {
+            for (int change = 1; change <= Integer.getInteger("larchmq.certificates", 1); change++) {
+                TlsFiles next = certificates.get(change % 2);
+                X509Certificate expected = new CurrentTls(next).read().certificate();
+                show(next);
+                long began = System.nanoTime();
+                SecuredBroker.await(() -> {
+                    try (SSLSocket fresh = socket()) {
+                        boolean isNew =
+                                fresh.getSession().getPeerCertificates()[0].equals(expected);
+                        for (JMSContext sender : senders)
+                            sender.createProducer().send(sender.createTopic("news"), "x");
+                        return isNew;
+                    }
+                });
+                longestNanos = Math.max(longestNanos, System.nanoTime() - began);
+            }
+        } finally {
+            senders.forEach(JMSContext::close);
+        }
+        System.out.println("Longest time until a new certificate was shown: " + longestNanos / 1_000_000 + " ms");
+    }
+
+    @Test
+    void aFewKeyUpdatesAreTakenAndAFloodEndsTheConnection() throws Exception {
+        SSLSocket socket = socket();
+        int[] updates = {0};
+        try (WirePeer peer = new WirePeer(socket)) {
+            peer.write(Frames.Hello.once("", "alice", SecuredBroker.PASSWORD, "test", 0)::encode);
+            peer.read(FrameType.WELCOME);
+            assertThatThrownBy(() -> {
+                        for (; updates[0] < 1_000; updates[0]++) {
+                            socket.startHandshake();
+                            peer.write(FrameType.PING, out -> out.putLong(0));
+                            peer.read(FrameType.PONG);
+                        }
+                    })
+                    .isInstanceOfAny(IOException.class, UncheckedIOException.class);
+        }
+        assertThat(updates[0]).isGreaterThan(50);
+    }
+
+    @Test
+    void clientsAreServedBesideAThousandHalfOpenHandshakes() throws Exception {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        List<Socket> halfOpen = new ArrayList<>();
+        try (JMSContext honest = alice()) {
+            for (int i = 0; i < 1_000; i++) {
+                halfOpen.add(new Socket("localhost", server.broker.tlsPort()));
+                halfOpen.get(i).getOutputStream().write(hello.array(), 0, hello.position());
+                honest.createProducer().send(honest.createTopic("news"), "x");
+            }
+        } finally {
+            for (Socket socket : halfOpen) socket.close();
+        }
+        alice().close();
+    }
+}
