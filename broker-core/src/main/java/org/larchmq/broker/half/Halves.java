@@ -45,6 +45,8 @@ import org.larchmq.message.ProtocolException;
  */
 public final class Halves {
     private static final int LONGEST_GROUP = 256;
+    /** A check carries all messages of a half, and the names of their destinations, in one frame. */
+    private static final int MAX_HALF_BYTES = 2 << 20;
 
     private final Foundation shard;
     private final HalfMessages halves;
@@ -178,11 +180,14 @@ public final class Halves {
                     ErrorCode.LIMIT_REACHED,
                     "a half has at most " + HalfTerms.MOST_MESSAGES + " messages, not " + messages.count());
         }
-        if (halves.size() >= settings.max()) {
+        if (halves.messageCount() >= settings.max()) {
             return new Answer.Refused(
                     ErrorCode.LIMIT_REACHED,
                     settings.max() + " half messages wait for a decision, which is transactional.max; decide some with"
                             + " 'larchmq transactions', or raise it");
+        }
+        if (messages.bytes() > MAX_HALF_BYTES) {
+            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, "the messages of a half have at most " + MAX_HALF_BYTES + " bytes together, not " + messages.bytes() + "; send fewer or smaller ones");
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         Answer.Refused[] first = new Answer.Refused[1];

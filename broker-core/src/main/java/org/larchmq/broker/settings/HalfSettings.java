@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param executeTimeoutMillis how long the sender's local transaction may run undisturbed while its connection lives
  * @param maxChecks            answers that did not decide it, after which {@code undecided} does
  * @param undecided            what becomes of it then
- * @param max                  halves that may wait for a decision
+ * @param max messages of halves that may wait for a decision
  */
 public record HalfSettings(
         int checkAfterMillis, int executeTimeoutMillis, int maxChecks, Undecided undecided, int max) {

@@ -90,6 +90,11 @@ public final class HalfMessages implements StatePart {
         return byCheck.size();
     }
 
+    /** Messages of all halves that wait. */
+    public int messageCount() {
+        return rows.size();
+    }
+
     /** The half with the id of its first message; null when it does not wait. */
     public Half find(long producerId, long sequence) {
         int slot = slotOf(producerId, sequence);
@@ -116,10 +121,16 @@ public final class HalfMessages implements StatePart {
         return slot;
     }
 
+    /** Finds a message of a half. Another half may have its number, if this one was cut off. */
+    private int slotOf(long producerId, long firstSequence, int index) {
+        int slot = slotOf(producerId, firstSequence + index);
+        return slot != SlotIndex.NONE && rows.get(slot).index() == index ? slot : SlotIndex.NONE;
+    }
+
     /** Whether all messages of a half are there: a crash may have cut it off while it was stored. */
     public boolean isWhole(Half half) {
         for (int i = 0; i < half.count; i++) {
-            if (slotOf(half.producerId, half.sequence + i) == SlotIndex.NONE) return false;
+            if (slotOf(half.producerId, half.sequence, i) == SlotIndex.NONE) return false;
         }
         return true;
     }
@@ -275,10 +286,11 @@ public final class HalfMessages implements StatePart {
 
     private void store(long physicalOffset, int entryBytes, HalfStored stored) {
         int slot = slotOf(stored.message().producerId(), stored.message().sequence());
-        if (slot != SlotIndex.NONE) {
+        if (slot != SlotIndex.NONE && stored.formerOffset() != HalfEntry.NEW) {
             rows.moved(slot, physicalOffset, entryBytes);
             return;
         }
+        remove(slot); // a half that was cut off is sent again, perhaps with other messages
         long owner = owner(stored.half().group(), stored.half().user());
         add(rows.add(HalfMessage.of(stored, owner, physicalOffset, entryBytes)));
     }
@@ -295,10 +307,12 @@ public final class HalfMessages implements StatePart {
         int count = half.places().size();
         int slot = slotOf(half.producerId(), half.sequence());
         if (slot != SlotIndex.NONE) count = Math.max(count, rows.get(slot).count());
+        // its first message is in a deleted segment, and a rollback does not say how many follow
+        if (count == 0 && messageCount() > size()) count = HalfTerms.MOST_MESSAGES;
         for (int i = 0; i < count; i++) {
             // not there when the log is read from a segment behind the message: then it is settled, or copied further
             // on
-            HalfMessage message = remove(half.producerId(), half.sequence() + i);
+            HalfMessage message = remove(slotOf(half.producerId(), half.sequence(), i));
             if (i >= half.places().size()) continue;
             HalfPlace place = half.places().get(i);
             if (place.isInQueue()) messages.publish(NewMessage.of(place), place.queueOffset());
@@ -309,8 +323,7 @@ public final class HalfMessages implements StatePart {
     }
 
     /** Null when it is not there. */
-    private HalfMessage remove(long producerId, long sequence) {
-        int slot = slotOf(producerId, sequence);
+    private HalfMessage remove(int slot) {
         if (slot == SlotIndex.NONE) return null;
         HalfMessage message = rows.get(slot);
         byId.remove(slot);

@@ -21,7 +21,7 @@ import org.larchmq.store.io.SimulatedDisk;
 /** A simulated broker, and a sender that prepares half messages for the queue "orders". */
 final class HalfFixture {
     static final int PRODUCER = 0x1f;
-    static final int CHECK_AFTER = 1_000, EXECUTE_TIMEOUT = 10_000, MAX_CHECKS = 3, MOST_HALVES = 4;
+    static final int CHECK_AFTER = 1_000, EXECUTE_TIMEOUT = 10_000, MAX_CHECKS = 3, MOST_HALVES = 10;
     static final String GROUP = "shop";
 
     final SimulatedClock clock = new SimulatedClock();

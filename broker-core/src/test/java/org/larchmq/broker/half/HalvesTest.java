@@ -10,6 +10,7 @@ import static org.larchmq.broker.half.HalfFixture.id;
 import static org.larchmq.broker.half.HalfFixture.message;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -163,7 +164,7 @@ class HalvesTest {
 
     @Test
     void limitsAreRefusedWithAReason() {
-        for (int i = 0; i < 4; i++) test.prepare(10 * i, 1);
+        for (int i = 0; i < HalfFixture.MOST_HALVES; i++) test.prepare(i, 1);
         Reply full = test.prepare(50, 1);
         assertThat(full.code()).isEqualTo(ErrorCode.LIMIT_REACHED);
         assertThat(full.text()).contains("transactional.max");
@@ -177,5 +178,22 @@ class HalvesTest {
         test.prepare(1, 1);
         Reply refused = test.broker.answer(then -> test.sender.delete(test.orders, then));
         assertThat(refused.code()).isEqualTo(ErrorCode.DESTINATION_IN_USE);
+    }
+
+    @Test
+    void everyMessageOfAHalfCountsTowardsTheLimit() {
+        assertThat(test.prepare(1, HalfFixture.MOST_HALVES).code()).isEqualTo(ErrorCode.OK);
+
+        assertThat(test.prepare(50, 1).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
+    }
+
+    @Test
+    void aHalfThatIsTooLargeToAskAboutIsRefused() {
+        List<byte[]> messages = IntStream.range(0, 21)
+                .mapToObj(i -> SimulatedClient.message(PRODUCER, i, new byte[199_000], true, 4, 0)).toList();
+
+        Reply reply = test.broker.answer(then -> test.sender.prepareHalf(GROUP, test.orders, messages, then));
+
+        assertThat(reply.code()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     }
 }

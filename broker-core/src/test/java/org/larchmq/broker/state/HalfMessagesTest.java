@@ -205,4 +205,37 @@ class HalfMessagesTest {
         for (int i = 0; i < 3_000; i++) halves.owner("group " + i, "mallory"); // more than are remembered
         assertThat(halves.owner("shop", "alice")).isEqualTo(HalfTerms.owner("shop", "alice"));
     }
+
+    @Test
+    void aRollbackEndsAHalfWhoseFirstMessageIsInADeletedSegment() {
+        store(new HalfTerms(2, 3, 1, 0, 9, "shop", "alice"), message(12, 0));
+
+        shard.apply(new HalfDecided(PRODUCER, 10, new Decision(1, HalfOutcome.ROLLED_BACK, DecidedBy.SENDER, 5), List.of()));
+
+        assertThat(halves.haveMessagesFor(orders.id())).isFalse();
+        assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd());
+    }
+
+    @Test
+    void aHalfThatWasCutOffDoesNotTakeTheMessagesOfTheNextOne() {
+        store(new HalfTerms(0, 2, 1, 0, 9, "shop", "alice"), message(10, 0));
+        store(11, 2, 9);
+
+        assertThat(halves.isWhole(halves.find(PRODUCER, 10))).isFalse();
+        decide(10, HalfOutcome.ROLLED_BACK);
+        decide(11, HalfOutcome.COMMITTED);
+
+        assertThat(waiting()).hasSize(2);
+    }
+
+    /** A dead letter is settled in the lane of its own priority: in the wrong lane, that would be another message. */
+    @Test
+    void aMessageThatIsStoredAgainReplacesTheOneThatWasCutOff() {
+        store(new HalfTerms(0, 2, 1, 0, 9, "shop", "alice"), TestState.message(10, 9, MessageLayout.FLAG_PERSISTENT, 0, 0));
+        store(10, 2, 9);
+
+        decide(10, HalfOutcome.COMMITTED);
+
+        assertThat(waiting()).hasSize(2);
+    }
 }
