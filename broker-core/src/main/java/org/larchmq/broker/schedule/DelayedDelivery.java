@@ -40,7 +40,8 @@ public final class DelayedDelivery {
     public void start() {
         if (state.schedule().isIdle()) return;
         long due = state.schedule().nextDueMillis();
-        wakeIn(Math.max(0, Math.min(LONGEST_WAIT_MILLIS, due - clock.currentTimeMillis())));
+        long now = clock.currentTimeMillis();
+        wakeIn(due <= now ? 0 : Math.min(LONGEST_WAIT_MILLIS, due - now)); // a client's time may overflow a difference
     }
 
     private void wakeIn(long millis) {

@@ -9,6 +9,9 @@ import org.larchmq.store.io.Clock;
 
 /** Wakes the delivery when messages have waited out their redelivery delay. Shard thread only. */
 public final class RedeliveryTimer {
+    /** A timer that an earlier one has replaced cannot be cancelled, and takes memory until it ends. */
+    private static final long LONGEST_WAIT_MILLIS = 60_000;
+
     private final Dispatcher dispatcher;
     private final CommitCycle cycle;
     private final ShardLoop loop;
@@ -28,8 +31,10 @@ public final class RedeliveryTimer {
 
     private void start() {
         if (cycle.isDown()) return;
-        long due = dispatcher.releaseDelayed();
-        if (due == Long.MAX_VALUE || due >= endsAtMillis) return;
+        long next = dispatcher.releaseDelayed();
+        if (next >= endsAtMillis) return;
+        long now = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        long due = Math.min(next, now + LONGEST_WAIT_MILLIS);
         endsAtMillis = due;
         loop.executeLater(
                 () -> {
@@ -39,6 +44,6 @@ public final class RedeliveryTimer {
                     start();
                     cycle.schedule();
                 },
-                Math.max(1, due - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime())));
+                Math.max(1, due - now));
     }
 }

@@ -28,6 +28,7 @@ import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -140,7 +141,16 @@ public final class Scheduling {
     private Answer move(MessageId id, long deliverAtMillis) {
         DelayedPlace place = schedule.find(id.producerId(), id.sequence());
         if (place == null) return new Answer.Report(outcome(id) + "\n", true);
-        ByteBuffer read = shard.log().read(place.physicalOffset(), place.entryBytes());
+        if (!shard.log().acceptsMessages()) {
+            return new Answer.Refused(ErrorCode.DISK_FULL, "the disk of the data directory is at its high-water mark, and a message that gets another delivery" + " time is copied; free space first");
+        }
+        ByteBuffer read;
+        try {
+            read = shard.log().read(place.physicalOffset(), place.entryBytes());
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            throw new IllegalArgumentException("the message " + id + " is damaged; cancel it and send it again", e);
+        }
         ByteBuffer stored = ByteBuffer.allocate(read.remaining()).put(read).flip();
         int at = StoredPayload.messageAt(stored, 0);
         checkMovable(id, stored, at, deliverAtMillis);

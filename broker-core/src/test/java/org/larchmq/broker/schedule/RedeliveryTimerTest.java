@@ -3,6 +3,7 @@ package org.larchmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -107,5 +108,21 @@ class RedeliveryTimerTest {
             picking.disconnect();
             broker.run();
         }
+    }
+
+    @Test
+    void shortRetriesLeaveNoTimersBehindWhileAnotherMessageWaitsForWeeks() {
+        send();
+        client.session().giveBack(1, 1, new OnReturn(20 * 86_400_000L, "", ""));
+        for (int i = 0; i < 300; i++) {
+            send();
+            fail();
+            broker.advance(SECOND);
+            client.acknowledge(false, reply -> {}, new long[] {1, client.deliveries.size(), 1});
+        }
+
+        assertThat(broker.loop.timers()).isLessThan(100);
+        broker.advance(20 * 86_400_000L);
+        assertThat(last().messageSequence()).isEqualTo(1);
     }
 }

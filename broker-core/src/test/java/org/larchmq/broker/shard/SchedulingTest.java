@@ -13,6 +13,7 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLog;
 
 /** Delayed messages are cancelled, moved and listed, each with one outcome that a crash does not change. */
 class SchedulingTest {
@@ -218,5 +219,34 @@ class SchedulingTest {
         assertThat(broker.receipt(then -> client.send(orders, now, then))).isEqualTo(ErrorCode.OK);
         assertThat(cancel(1)).isEqualTo("cancelled");
         assertThat(broker.receipt(then -> client.send(orders, second, then))).isEqualTo(ErrorCode.OK);
+    }
+
+    @Test
+    void messagesWithTheEarliestPossibleTimeDoNotHoldUpOthers() {
+        for (int i = 0; i < 1_000; i++) send(i, 1, Long.MIN_VALUE);
+        send(1_000, 10);
+
+        broker.advance(10);
+
+        assertThat(delivered()).containsExactly(1_000L);
+    }
+
+    @Test
+    void noMessageIsMovedAtTheHighWaterMark() {
+        send(1, 1_000);
+        broker.shard.log().heedPressure(() -> CommitLog.REFUSING);
+
+        assertThat(ask(client, "schedule move " + id(1) + " 5").code()).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(cancel(1)).isEqualTo("cancelled");
+    }
+
+    @Test
+    void movingADamagedMessageIsRefusedAndTheBrokerGoesOn() {
+        send(1, 1_000);
+        long entry = broker.shard.state().schedule().find(PRODUCER, 1).physicalOffset();
+        broker.damage(disk, entry);
+
+        assertThat(ask(client, "schedule move " + id(1) + " 5").text()).contains("damaged");
+        assertThat(cancel(1)).isEqualTo("cancelled");
     }
 }

@@ -140,6 +140,17 @@ public final class SimulatedBroker {
         return most;
     }
 
+    /** Damages the entry of a message in the first segment, and writes so much that it is read from the disk next time. */
+    public void damage(SimulatedDisk disk, long physicalOffset) {
+        SimulatedClient other = connect();
+        for (int i = 0; i < 60; i++) {
+            other.send(other.queue("filler"), SimulatedClient.message(9, i, new byte[100_000], true, 4, 0), code -> {});
+            run();
+        }
+        String first = disk.paths().stream().filter(path -> path.startsWith(DataDirectory.COMMIT_LOG + "/0")).sorted().findFirst().orElseThrow();
+        disk.flipBit(first, (physicalOffset + 80) * Byte.SIZE);
+    }
+
     /** How much of something bounded is used. */
     public long used(String budget) {
         return shard.budgets().stream()

@@ -40,7 +40,8 @@ final class LarchSession {
      */
     void check(MessageRef message) {
         checkCompression(message);
-        if (message.isTracked()) producers.check(message.producerId());
+        boolean isFoundById = message.isTracked() || message.deliveryTimeMillis() > 0;
+        if (isFoundById) producers.check(message.producerId());
         TagClaim.check(message.buffer(), message.at());
     }
 

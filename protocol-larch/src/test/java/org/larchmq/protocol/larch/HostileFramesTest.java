@@ -1,6 +1,7 @@
 package org.larchmq.protocol.larch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -62,6 +64,17 @@ class HostileFramesTest {
             broker.run();
             assertThat(receipts).hasSize(1);
         }
+    }
+
+    /** Its owner would cancel the forged message, and her own would be delivered. */
+    @Test
+    void aDelayedMessageCannotHaveTheIdOfAnotherClientsMessage() {
+        SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+        LarchSession session = sessionOf(broker.connect());
+        byte[] forged = SimulatedClient.message(7, 1, new byte[1], true, 4, 0, null, Long.MAX_VALUE);
+
+        assertThatThrownBy(() -> session.check(new MessageRef(ByteBuffer.wrap(forged), 0, forged.length)))
+                .isInstanceOf(ProtocolException.class).hasMessageContaining("was not declared");
     }
 
     private static LarchSession sessionOf(SimulatedClient client) {
