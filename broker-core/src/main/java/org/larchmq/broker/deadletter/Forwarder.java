@@ -18,8 +18,12 @@ import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.queue.Row;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes messages out of where they wait and puts them into another queue. One entry says both and has a copy of the message,
@@ -28,6 +32,7 @@ import org.larchmq.store.queue.Row;
  * <p>Throws what {@link Journal#append} throws: then nothing has changed.
  */
 public final class Forwarder {
+    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
     private static final String UNDECIDED = "UNDECIDED: nobody knew how the local transaction of its sender has ended";
 
     private final ShardState state;
@@ -48,9 +53,24 @@ public final class Forwarder {
         this.clockMillis = clockMillis;
     }
 
-    /** Puts a message into a queue for those that were given up. One that is gone is settled. */
+    /**
+     * Whether a message may be given up now. Messages in memory are still taken at the disk's high-water mark, so their copies
+     * would fill the space that is kept for acknowledgements.
+     */
+    public boolean hasRoomFor(WaitingMessage message) {
+        return !message.inMemory() || log.acceptsMessages();
+    }
+
+    /** Puts a message into a queue for those that were given up. One that is gone is settled; a damaged one stays. */
     public void giveUp(WaitingMessage message, Destination queue, Failure why) {
-        StoredPayload stored = read(message);
+        StoredPayload stored;
+        try {
+            stored = read(message);
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            LOG.error("A stored message of {} is damaged and cannot be moved to {}: {}", message.destination(), queue, e.getMessage());
+            return;
+        }
         if (stored == null) {
             settle(message);
             return;
@@ -157,6 +177,10 @@ public final class Forwarder {
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
                     "the subscription '" + trail.subscription() + "' of topic '" + trail.originName()
                             + "' that gave the message up is gone; move the message to a queue instead");
+        }
+        boolean wasUndecided = trail.attempts() == 0 && trail.reason().equals(UNDECIDED);
+        if (trail.originKind().isTopic() && !wasUndecided) { // all other subscriptions have had the message
+            throw new ProtocolException(ErrorCode.SUBSCRIPTION_UNKNOWN, "the subscription of topic '" + trail.originName() + "' that gave the message up was not durable; move the message to a queue instead");
         }
         Destination origin = state.find(trail.originKind().isTopic(), trail.originName());
         if (origin != null) return new Target(origin, 0);

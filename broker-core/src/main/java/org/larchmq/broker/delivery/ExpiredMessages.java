@@ -31,19 +31,21 @@ public final class ExpiredMessages {
     /**
      * Puts an expired message that nobody holds into the queue for such.
      *
+     * @return false when it has to stay in memory for now, see {@link Forwarder#hasRoomFor}
      * @throws StoreException when the log has no room; nothing has changed
      */
-    public void keep(WaitingMessage message) {
+    public boolean keep(WaitingMessage message) {
+        if (!forwarder.hasRoomFor(message)) return false;
         Destination queue = redeliveryRules.expiryQueueOf(message.subscription().destination());
         int attempts = message.cursor().attempts(message.queueOffset());
         forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));
+        return true;
     }
 
     /** As {@link #keep}, for what is found while messages are handed out: without room it is looked at again later. */
     void keepOrWait(WaitingMessage message, Dispatcher dispatcher) {
         try {
-            keep(message);
-            return;
+            if (keep(message)) return;
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;
         }

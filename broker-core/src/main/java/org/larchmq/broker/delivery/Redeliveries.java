@@ -17,6 +17,8 @@ import org.larchmq.broker.state.Subscription;
 public final class Redeliveries {
     /** Messages that one entry returns, so that the log takes all of them or none. */
     private static final int RETURNS_OF_AN_ENTRY = 1024;
+    /** The delay of a message that would be given up if the disk had room for it. */
+    private static final long NO_ROOM_DELAY_MILLIS = 10_000;
 
     private static final String CONNECTION_LOST = "the consumer's connection was lost";
 
@@ -182,11 +184,13 @@ public final class Redeliveries {
         }
         int attempts = 1 + cursor.attempts(offset);
         boolean isParked = !attempt.said.isDeadLetter() && isParked(message, attempts);
-        if (!isParked && isGivenUp(subscription, attempts, attempt.said)) {
+        boolean isGivenUp = !isParked && isGivenUp(subscription, attempts, attempt.said);
+        if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
             giveUp(message, attempts, attempt);
             return;
         }
         long delay = isParked ? 0 : attempt.said.retryAfterMillis();
+        if (isGivenUp) delay = NO_ROOM_DELAY_MILLIS;
         if (delay == OnReturn.AS_SET) delay = delayAfter(attempts, subscription);
         if (inMemory) {
             dispatcher.state().returnInMemory(subscription, priority, offset, true);

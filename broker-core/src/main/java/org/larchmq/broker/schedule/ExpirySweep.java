@@ -256,7 +256,8 @@ public final class ExpirySweep {
     /** It goes to the queue for such, or is settled. */
     private void expire(Subscription subscription, int priority) {
         if (dispatcher.expired().areKept(subscription.destination())) {
-            dispatcher.expired().keep(new WaitingMessage(subscription, priority, next, inMemory));
+            WaitingMessage message = new WaitingMessage(subscription, priority, next, inMemory);
+            if (!dispatcher.expired().keep(message)) earliest = nowMillis; // it is looked at again
             cycle.schedule();
             return;
         }

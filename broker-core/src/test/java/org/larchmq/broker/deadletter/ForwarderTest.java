@@ -7,7 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
@@ -20,6 +22,7 @@ import org.larchmq.message.Trail;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.CommitLog;
 
 /** A message that goes to another queue is in one of the two at any time, and says where it came from. */
 class ForwarderTest {
@@ -206,5 +209,65 @@ class ForwarderTest {
     @Test
     void aFailureHasAReason() {
         assertThatThrownBy(() -> new Failure("", "", 0, "")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void whatASubscriberThatIsNotDurableGaveUpIsNotBroughtBackToOthers() {
+        client.subscribe(1, "prices", "", 0, "", 9, reply -> {});
+        client.subscribe(2, "prices", "books", SimulatedClient.DURABLE | SimulatedClient.SHARED, "", 9, reply -> {});
+        send(broker.shard.state().find(true, "prices"), true);
+        client.session().giveBack(1, 1, new OnReturn(0, "no stock", ""));
+        broker.run();
+        WaitingMessage dead = new WaitingMessage(queue("DLQ").onlySubscription(), 4, 0, false);
+
+        assertRefused(ErrorCode.SUBSCRIPTION_UNKNOWN, () -> forwarder().redrive(dead), "not durable");
+    }
+
+    @Test
+    void aMessageThatIsDamagedBeforeItIsGivenUpStaysAndTheBrokerGoesOn() {
+        Destination orders = queue("orders");
+        long entry = broker.shard.log().endOffset();
+        send(orders, true);
+        broker.damage(disk, entry);
+
+        forwarder().giveUp(new WaitingMessage(orders.onlySubscription(), 4, 0, false), queue("dead"), WHY);
+
+        assertThat(receive("dead")).isEmpty();
+        assertThat(orders.unsettledMessages()).isEqualTo(1);
+    }
+
+    @Test
+    void aMessageInMemoryIsNotGivenUpAtTheHighWaterMark() {
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 9, reply -> {});
+        broker.shard.log().heedPressure(() -> CommitLog.REFUSING);
+        send(queue("orders"), false);
+
+        client.session().giveBack(1, 1, new OnReturn(0, "no stock", ""));
+        assertThat(receive("DLQ")).isEmpty();
+        assertThat(client.deliveries).hasSize(1);
+
+        broker.shard.log().heedPressure(() -> 0);
+        broker.advance(60_000);
+        client.session().giveBack(1, 2, new OnReturn(0, "no stock", ""));
+        assertThat(receive("DLQ")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anExpiredMessageStaysInMemoryAtTheHighWaterMark(boolean hasConsumer) {
+        BrokerSettings settings = SimulatedBroker.SETTINGS.with(DestinationSettings.EXPIRY_QUEUE, "expired");
+        broker = new SimulatedBroker(new SimulatedDisk(2), clock, false, settings);
+        client = broker.connect();
+        if (hasConsumer) client.consume(1, DestinationKind.QUEUE, "orders", "", 9, reply -> {});
+        broker.shard.log().heedPressure(() -> CommitLog.REFUSING);
+
+        client.send(client.queue("orders"), SimulatedClient.message(7, 1, new byte[1], false, 4, 1), code -> {});
+        broker.run();
+        broker.advance(60_000);
+        assertThat(receive("expired")).isEmpty();
+
+        broker.shard.log().heedPressure(() -> 0);
+        broker.advance(60_000);
+        assertThat(receive("expired")).hasSize(1);
     }
 }
