@@ -68,7 +68,11 @@ public final class Forwarder {
             stored = read(message);
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-            LOG.error("A stored message of {} is damaged and cannot be moved to {}: {}", message.destination(), queue, e.getMessage());
+            LOG.error(
+                    "A stored message of {} is damaged and cannot be moved to {}: {}",
+                    message.destination(),
+                    queue,
+                    e.getMessage());
             return;
         }
         if (stored == null) {
@@ -180,7 +184,10 @@ public final class Forwarder {
         }
         boolean wasUndecided = trail.attempts() == 0 && trail.reason().equals(UNDECIDED);
         if (trail.originKind().isTopic() && !wasUndecided) { // all other subscriptions have had the message
-            throw new ProtocolException(ErrorCode.SUBSCRIPTION_UNKNOWN, "the subscription of topic '" + trail.originName() + "' that gave the message up was not durable; move the message to a queue instead");
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_UNKNOWN,
+                    "the subscription of topic '" + trail.originName()
+                            + "' that gave the message up was not durable; move the message to a queue instead");
         }
         Destination origin = state.find(trail.originKind().isTopic(), trail.originName());
         if (origin != null) return new Target(origin, 0);

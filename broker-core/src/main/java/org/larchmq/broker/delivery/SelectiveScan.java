@@ -30,6 +30,8 @@ final class SelectiveScan {
 
     /** Messages that are reserved at once for a consumer that picks. */
     private static final int MOST_RESERVED = 512;
+    /** Messages that a lane must have had to get a tag index, which takes 28 KiB however few they are. */
+    private static final int LEAST_INDEXED = 256;
 
     private final Feed feed;
     private final Dispatcher dispatcher;
@@ -269,6 +271,7 @@ final class SelectiveScan {
     private long next(Lane lane, boolean inMemory, long from) {
         long next = handout(lane.priority(), inMemory).cursor().firstUnsettledFrom(from);
         if (!pickers.selector().requiresTag() || next >= end(lane, inMemory)) return next;
+        if (end(lane, inMemory) < LEAST_INDEXED) return next;
         TagIndex index = tags.of(lane, inMemory);
         next = index.next(pickers.tagHashes(), next, end(lane, inMemory));
         int rowsRead = index.takeRowsRead();

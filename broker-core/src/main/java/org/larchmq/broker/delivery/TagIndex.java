@@ -31,7 +31,7 @@ final class TagIndex {
     private final LongToIntFunction tagHashes;
     private final Map<Long, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
     private final IntSupplier selectors;
-    private Block lastUsed = new Block(-1);
+    private Block lastUsed;
     private int rowsRead;
 
     /**
@@ -63,7 +63,7 @@ final class TagIndex {
     }
 
     private Block block(long number) {
-        if (lastUsed.start == number * ROWS_OF_A_BLOCK) return lastUsed;
+        if (lastUsed != null && lastUsed.start == number * ROWS_OF_A_BLOCK) return lastUsed;
         lastUsed = blocks.computeIfAbsent(number, Block::new);
         trim();
         return lastUsed;
@@ -72,7 +72,7 @@ final class TagIndex {
     /** Drops the least recently used blocks when they are too many, or when their messages are settled. */
     void trim() {
         int limit = Math.min(BLOCK_LIMIT, SPARE_BLOCKS + 2 * selectors.getAsInt());
-        while (blocks.size() > SPARE_BLOCKS) {
+        while (blocks.size() > 1) {
             long eldest = blocks.keySet().iterator().next();
             boolean isSettled = nextWaiting.applyAsLong(eldest * ROWS_OF_A_BLOCK) >= (eldest + 1) * ROWS_OF_A_BLOCK;
             if (blocks.size() <= limit && !isSettled) return;

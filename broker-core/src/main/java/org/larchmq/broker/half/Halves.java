@@ -187,7 +187,10 @@ public final class Halves {
                             + " 'larchmq transactions', or raise it");
         }
         if (messages.bytes() > MAX_HALF_BYTES) {
-            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, "the messages of a half have at most " + MAX_HALF_BYTES + " bytes together, not " + messages.bytes() + "; send fewer or smaller ones");
+            return new Answer.Refused(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the messages of a half have at most " + MAX_HALF_BYTES + " bytes together, not " + messages.bytes()
+                            + "; send fewer or smaller ones");
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         Answer.Refused[] first = new Answer.Refused[1];

@@ -142,7 +142,10 @@ public final class Scheduling {
         DelayedPlace place = schedule.find(id.producerId(), id.sequence());
         if (place == null) return new Answer.Report(outcome(id) + "\n", true);
         if (!shard.log().acceptsMessages()) {
-            return new Answer.Refused(ErrorCode.DISK_FULL, "the disk of the data directory is at its high-water mark, and a message that gets another delivery" + " time is copied; free space first");
+            return new Answer.Refused(
+                    ErrorCode.DISK_FULL,
+                    "the disk of the data directory is at its high-water mark, and a message that gets another delivery"
+                            + " time is copied; free space first");
         }
         ByteBuffer read;
         try {

@@ -223,16 +223,17 @@ public final class ShardState implements StateMachine {
         return directory.subscriptions().find(subscriptionId);
     }
 
+    /** Characters of the selectors of all durable subscriptions. */
+    public long durableSelectorChars() {
+        return directory.subscriptions().durableSelectorChars();
+    }
+
     /** Number of durable subscriptions of topics. */
     public int durableSubscriptions() {
         return directory.subscriptions().durableCount();
     }
 
-    /**
-     * The id that the next destination or durable subscription gets.
-     *
-     * @throws ProtocolException LIMIT_REACHED after two billion of them, since none is used twice
-     */
+    /** The id of the next destination or durable subscription. None is used twice: LIMIT_REACHED after two billion. */
     public int nextId() {
         int next = topology.nextId();
         if (next < Integer.MAX_VALUE) return next;
@@ -257,11 +258,7 @@ public final class ShardState implements StateMachine {
         topology.remove(destination);
     }
 
-    /**
-     * Makes a subscription of a topic that ends with its consumers.
-     *
-     * @param logEnd where the log ends: what was stored before is not for it, whenever it becomes visible
-     */
+    /** Makes a subscription that ends with its consumers. It gets nothing that was stored before {@code logEnd}. */
     public Subscription subscribe(Destination topic, SubscriptionTerms terms, long logEnd) {
         return topology.add(Subscription.ofTopic(0, topic, terms, logEnd));
     }

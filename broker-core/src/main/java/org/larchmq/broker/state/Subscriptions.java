@@ -8,18 +8,23 @@ final class Subscriptions {
     private final Map<Integer, Subscription> byId = new HashMap<>();
     private final Map<Key, Subscription> durable = new HashMap<>();
     private final Map<Key, Subscription> shared = new HashMap<>();
+    private long durableSelectorChars;
 
     /** Durable subscriptions have names of their own, apart from those that are shared only. */
     private record Key(String owner, String name) {}
 
     void add(Subscription subscription) {
-        if (subscription.id() != 0) byId.put(subscription.id(), subscription);
+        if (subscription.id() != 0 && byId.put(subscription.id(), subscription) == null) {
+            durableSelectorChars += subscription.terms().selector().length();
+        }
         SubscriptionTerms terms = subscription.terms();
         if (!terms.name().isEmpty()) named(terms.durable()).put(new Key(terms.owner(), terms.name()), subscription);
     }
 
     void remove(Subscription subscription) {
-        if (subscription.id() != 0) byId.remove(subscription.id());
+        if (byId.remove(subscription.id()) != null) {
+            durableSelectorChars -= subscription.terms().selector().length();
+        }
         SubscriptionTerms terms = subscription.terms();
         if (!terms.name().isEmpty()) {
             named(terms.durable()).remove(new Key(terms.owner(), terms.name()), subscription);
@@ -34,6 +39,10 @@ final class Subscriptions {
     /** Null when there is none. */
     Subscription find(boolean isDurable, String owner, String name) {
         return named(isDurable).get(new Key(owner, name));
+    }
+
+    long durableSelectorChars() {
+        return durableSelectorChars;
     }
 
     /** Number of durable subscriptions of topics. */

@@ -30,7 +30,7 @@ public final class Destinations {
     public Destination open(DestinationKind kind, String name) {
         Destination existing = state.find(kind.isTopic(), Names.checkName(name));
         if (existing != null) return existing;
-        if (kind.isTemporary()) throw noTemporary(name);
+        if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         if (!settings.destinations().createOnFirstUse()) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,

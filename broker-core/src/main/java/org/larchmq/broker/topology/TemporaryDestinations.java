@@ -3,6 +3,7 @@ package org.larchmq.broker.topology;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
@@ -19,6 +20,8 @@ import org.larchmq.message.ProtocolException;
 final class TemporaryDestinations {
     /** So many connections can have as many temporary destinations as one may. */
     private static final int CONNECTION_SHARE = 10;
+
+    private static final Pattern NAME = Pattern.compile("temporary-(queue|topic)-.+-[0-9a-f-]{36}");
 
     private final BrokerSettings.Limits limits;
     private final ShardState state;
@@ -48,6 +51,11 @@ final class TemporaryDestinations {
                     ErrorCode.INVALID_DESTINATION, "'" + name + "' is no temporary destination of this client");
         }
         return create(kind, name, client, has);
+    }
+
+    /** Whether a name is like those made here. A permanent queue with it would get the replies for a client that reconnects. */
+    static boolean isReserved(String name) {
+        return NAME.matcher(name).matches();
     }
 
     /** The name says whose it is: nobody else can have one like it. */

@@ -24,6 +24,9 @@ import org.larchmq.message.ProtocolException;
  * with whom, and when other terms make it a new subscription. Shard thread only.
  */
 public final class TopicSubscriptions {
+    /** Selectors of durable subscriptions take heap without a consumer too, and are in the head of each segment. */
+    private static final long MAX_DURABLE_SELECTOR_CHARS = 20_000_000;
+
     private final BrokerSettings settings;
     private final ShardState state;
     private final Journal journal;
@@ -66,6 +69,7 @@ public final class TopicSubscriptions {
         checkRequest(client, topic, asked);
         var terms = new SubscriptionTerms(client.clientId(), asked.name(), asked.durable(), shared, noLocal, selector);
         Subscription existing = state.findSubscription(terms.durable(), terms.owner(), terms.name());
+        if (terms.durable()) checkSelector(selector, existing);
         if (existing == null) {
             if (terms.durable()) checkCount();
             return create(topic, terms);
@@ -99,6 +103,18 @@ public final class TopicSubscriptions {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, "an unshared durable subscription needs a connection with a client id");
         }
+    }
+
+    /** @param existing the subscription of the same name; null for none */
+    private void checkSelector(String selector, Subscription existing) {
+        int more = selector.length()
+                - (existing == null ? 0 : existing.terms().selector().length());
+        if (more <= 0 || state.durableSelectorChars() + more <= MAX_DURABLE_SELECTOR_CHARS) return;
+        throw new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "the selectors of all durable subscriptions have " + state.durableSelectorChars()
+                        + " characters, of at most " + MAX_DURABLE_SELECTOR_CHARS
+                        + "; unsubscribe some, or use shorter selectors");
     }
 
     private void checkCount() {

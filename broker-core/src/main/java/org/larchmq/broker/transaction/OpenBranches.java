@@ -71,6 +71,7 @@ final class OpenBranches {
     void rollBack(OpenBranch branch, String because) {
         if (branch.isRolledBack()) return;
         branch.rolledBackBecause = "branch " + branch.id + " is rolled back: " + because;
+        branch.staged.discard();
         if (branch.staged.isStarted()) room.forgetStaged(branch.staged);
         returns.owe(branch.holdings.logged(), branch.holdings::giveBackLost);
         cycle.schedule();

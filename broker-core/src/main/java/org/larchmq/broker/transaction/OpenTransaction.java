@@ -9,6 +9,7 @@ public final class OpenTransaction {
     private long touchedNanos;
     private long begunNanos;
     private boolean hasBegun;
+    private boolean isDiscarded;
     private String givenUpBecause;
 
     private OpenTransaction(boolean isBranch) {
@@ -59,6 +60,15 @@ public final class OpenTransaction {
     /** Its messages are forgotten already: it cannot be committed any more. */
     void giveUp(String because) {
         givenUpBecause = because;
+    }
+
+    /** Notes that its branch is rolled back, although sessions may still send for it. */
+    void discard() {
+        isDiscarded = true;
+    }
+
+    boolean isDiscarded() {
+        return isDiscarded;
     }
 
     /** Null while it can be committed. */

@@ -88,6 +88,11 @@ public final class SessionTransactions {
             return;
         }
         OpenTransaction transaction = open.computeIfAbsent(transactionId, id -> OpenTransaction.local());
+        if (transaction.isDiscarded()) { // nothing would roll it back again; the client is told when its work ends
+            output.confirmed(sendSequence);
+            cycle.schedule();
+            return;
+        }
         if (transaction.givenUpBecause() != null) {
             output.refused(sendSequence, ErrorCode.DISK_FULL, transaction.givenUpBecause());
             return;

@@ -101,4 +101,19 @@ class TagIndexTest {
         assertThat(index.next(new int[] {5}, nextWaiting(10), ROWS)).isEqualTo(ROWS - 10);
         assertThat(reads).isEqualTo(20);
     }
+
+    @Test
+    void blocksOfSettledMessagesAreNotKept() {
+        long[] settledBelow = {0};
+        TagIndex busy = new TagIndex(() -> 1, from -> Math.max(from, settledBelow[0]), offset -> 5);
+        for (int i = 0; i < 10; i++) {
+            settledBelow[0] = (long) i * TagIndex.ROWS_OF_A_BLOCK;
+            busy.next(new int[] {5}, settledBelow[0], Long.MAX_VALUE);
+        }
+        busy.takeRowsRead();
+
+        busy.next(new int[] {5}, 0, Long.MAX_VALUE);
+
+        assertThat(busy.takeRowsRead()).isEqualTo(TagIndex.ROWS_OF_A_BLOCK);
+    }
 }

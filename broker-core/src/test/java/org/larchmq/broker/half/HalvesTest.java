@@ -190,7 +190,8 @@ class HalvesTest {
     @Test
     void aHalfThatIsTooLargeToAskAboutIsRefused() {
         List<byte[]> messages = IntStream.range(0, 21)
-                .mapToObj(i -> SimulatedClient.message(PRODUCER, i, new byte[199_000], true, 4, 0)).toList();
+                .mapToObj(i -> SimulatedClient.message(PRODUCER, i, new byte[199_000], true, 4, 0))
+                .toList();
 
         Reply reply = test.broker.answer(then -> test.sender.prepareHalf(GROUP, test.orders, messages, then));
 

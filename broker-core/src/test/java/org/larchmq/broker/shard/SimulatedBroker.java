@@ -147,7 +147,11 @@ public final class SimulatedBroker {
             other.send(other.queue("filler"), SimulatedClient.message(9, i, new byte[100_000], true, 4, 0), code -> {});
             run();
         }
-        String first = disk.paths().stream().filter(path -> path.startsWith(DataDirectory.COMMIT_LOG + "/0")).sorted().findFirst().orElseThrow();
+        String first = disk.paths().stream()
+                .filter(path -> path.startsWith(DataDirectory.COMMIT_LOG + "/0"))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
         disk.flipBit(first, (physicalOffset + 80) * Byte.SIZE);
     }
 

@@ -210,7 +210,8 @@ class HalfMessagesTest {
     void aRollbackEndsAHalfWhoseFirstMessageIsInADeletedSegment() {
         store(new HalfTerms(2, 3, 1, 0, 9, "shop", "alice"), message(12, 0));
 
-        shard.apply(new HalfDecided(PRODUCER, 10, new Decision(1, HalfOutcome.ROLLED_BACK, DecidedBy.SENDER, 5), List.of()));
+        shard.apply(new HalfDecided(
+                PRODUCER, 10, new Decision(1, HalfOutcome.ROLLED_BACK, DecidedBy.SENDER, 5), List.of()));
 
         assertThat(halves.haveMessagesFor(orders.id())).isFalse();
         assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd());
@@ -231,7 +232,9 @@ class HalfMessagesTest {
     /** A dead letter is settled in the lane of its own priority: in the wrong lane, that would be another message. */
     @Test
     void aMessageThatIsStoredAgainReplacesTheOneThatWasCutOff() {
-        store(new HalfTerms(0, 2, 1, 0, 9, "shop", "alice"), TestState.message(10, 9, MessageLayout.FLAG_PERSISTENT, 0, 0));
+        store(
+                new HalfTerms(0, 2, 1, 0, 9, "shop", "alice"),
+                TestState.message(10, 9, MessageLayout.FLAG_PERSISTENT, 0, 0));
         store(10, 2, 9);
 
         decide(10, HalfOutcome.COMMITTED);

@@ -74,7 +74,8 @@ class HostileFramesTest {
         byte[] forged = SimulatedClient.message(7, 1, new byte[1], true, 4, 0, null, Long.MAX_VALUE);
 
         assertThatThrownBy(() -> session.check(new MessageRef(ByteBuffer.wrap(forged), 0, forged.length)))
-                .isInstanceOf(ProtocolException.class).hasMessageContaining("was not declared");
+                .isInstanceOf(ProtocolException.class)
+                .hasMessageContaining("was not declared");
     }
 
     private static LarchSession sessionOf(SimulatedClient client) {
