@@ -23,6 +23,10 @@
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
+    <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId></dependency>
     <!-- not known to the code: commands found by name (perf, rig), the client jars, and what quickstart runs -->
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-bench</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>runtime</scope></dependency>
@@ -45,6 +49,15 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>axe-core</artifactId><version>4.6.3</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -84,6 +97,27 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <id>libraries-of-the-console</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version>
+                  <outputDirectory>${project.build.outputDirectory}/org/larchmq/server/console/preact</outputDirectory>
+                  <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version>
+                  <outputDirectory>${project.build.outputDirectory}/org/larchmq/server/console/uplot</outputDirectory>
+                  <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <includes>**/dist/preact.module.js,**/dist/hooks.module.js,**/dist/uPlot.esm.js,**/dist/uPlot.min.css,**/webjars/*/*/LICENSE</includes>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+          <execution>
             <!-- so that the samples run without a warning; beside logback on our own class path it would cause one -->
             <id>logging-of-samples</id>
             <phase>package</phase>
@@ -113,4 +147,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mvn -Pconsole verify: the console in a browser; needs chromium and chromedriver on the PATH -->
+      <id>console</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>console</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <includes><include>**/ConsoleIT.java</include></includes>
+                  <argLine>-Xmx2g</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

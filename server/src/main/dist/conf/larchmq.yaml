@@ -234,8 +234,32 @@ security:
   ## Size of the audit file and its seven predecessors together.
   # auditSize: 64MiB
 
+admin:
+  ## Address for the HTTP API, health, metrics and the web console. One that other machines reach
+  ## needs admin.tls.
+  # host: 127.0.0.1
+
+  ## TCP port for them; 0 takes any free one. With off there is none, and commands cannot ask the
+  ## running broker. auto takes 5681 if network.port is 5680 and 5681 is free, otherwise any free
+  ## one.
+  # port: auto
+
+  ## Whether admin.port speaks HTTPS, with tls.certificate. auto is true if tls.certificate is set
+  ## and other machines reach admin.host.
+  # tls: auto
+
+checks:
+  ## The check dead-letters warns when there are more.
+  # deadLetters: 0
+
+  ## The check lag warns when a queue or subscription has more unsettled messages.
+  # lag: 100000
+
+  ## The check oldest warns when a message has waited for longer.
+  # oldest: 1h
+
 ## Settings of some destinations. In a name '*' stands for one word between dots, '>' for all that
-## follow. `larchmq destination show` says what counts.
+## follow. `larchmq destination settings` says what counts.
 # destinations.rules:
 #   "queue://orders.>":
 #     redelivery.delays: 0, 0, 1s, 5s, 15s, 30s, 1min

@@ -13,7 +13,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntConsumer;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.loop.ShardLoop;
@@ -24,6 +23,7 @@ import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.upkeep.LogOpening;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.member.CannotJoin;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -73,13 +73,7 @@ public final class Broker implements AutoCloseable {
         public void opened(ShardState state) {
             rules.opened(state);
         }
-
-        @Override
-        public String status() {
-            return currentStatus().toText();
-        }
     };
-    private final Recent<BrokerStatus> status = new Recent<>(this::countedStatus, System::nanoTime);
     private boolean stoppedInOrder; // guarded by this
 
     private DataDirectory directory;
@@ -119,7 +113,7 @@ public final class Broker implements AutoCloseable {
      *                 minutes; clients that connect meanwhile wait
      * @throws BrokerStartException when it cannot; nothing is left running then
      */
-    public static Broker start(BrokerSettings settings, IntConsumer starting) throws BrokerStartException {
+    public static Broker start(BrokerSettings settings, StartListener starting) throws BrokerStartException {
         return start(new Broker(settings, new Storage.OnDisk(settings.dataDirectory()), null), starting);
     }
 
@@ -127,10 +121,10 @@ public final class Broker implements AutoCloseable {
      * Starts a broker of a cluster. Returns when it belongs to the cluster, which takes as long as none of its seeds answers;
      * clients are served by the broker that leads, and sent there by the others.
      *
-     * @param starting see {@link #start(BrokerSettings, IntConsumer)}
+     * @param starting see {@link #start(BrokerSettings, StartListener)}
      * @throws BrokerStartException when it cannot; nothing is left running then
      */
-    public static Broker startMember(BrokerSettings settings, ClusterSettings cluster, IntConsumer starting)
+    public static Broker startMember(BrokerSettings settings, ClusterSettings cluster, StartListener starting)
             throws BrokerStartException {
         return start(new Broker(settings, new Storage.OnDisk(settings.dataDirectory()), cluster), starting);
     }
@@ -146,7 +140,7 @@ public final class Broker implements AutoCloseable {
         return start(new Broker(settings, new Storage.InMemory(capacityBytes), null), port -> {});
     }
 
-    private static Broker start(Broker broker, IntConsumer starting) throws BrokerStartException {
+    private static Broker start(Broker broker, StartListener starting) throws BrokerStartException {
         try {
             broker.open(starting);
             return broker;
@@ -171,7 +165,7 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private void open(IntConsumer starting) throws Exception {
+    private void open(StartListener starting) throws Exception {
         ClientPorts.check(settings); // before anything is made
         flushThread = thread("larchmq-flush");
         checkpointThread = thread("larchmq-checkpoint");
@@ -181,8 +175,8 @@ public final class Broker implements AutoCloseable {
         if (isOnDisk) awaitNetwork(); // a port in use is found before anything is made or recovered in a directory
         Disk disk = storage.openDisk();
         directory = new DataDirectory(disk);
-        if (isOnDisk) starting.accept(clients.port());
-        if (cluster == null) standAlone(disk);
+        if (isOnDisk) starting.starting(clients.port());
+        if (cluster == null) standAlone(disk, starting);
         else join(disk);
         watchLimits();
         LOG.info("LarchMQ {} listens on {}", VERSION, clients);
@@ -202,7 +196,7 @@ public final class Broker implements AutoCloseable {
         loop = new ShardEventLoop(shardLoop, this::ended);
     }
 
-    private void standAlone(Disk disk) throws Exception {
+    private void standAlone(Disk disk, StartListener starting) throws Exception {
         if (storage instanceof Storage.OnDisk && Directory.isMember(disk)) {
             throw new BrokerStartException(
                     "the data directory " + settings.dataDirectory()
@@ -211,7 +205,12 @@ public final class Broker implements AutoCloseable {
                     null);
         }
         Clock clock = Clock.system();
-        ShardRuntime.Leading store = ShardRuntime.recover(settings, disk, clock, spaceThread);
+        ShardRuntime.Leading store = ShardRuntime.recover(settings, disk, clock, spaceThread, new LogOpening() {
+            @Override
+            public void recovering(long readBytes, long allBytes) {
+                starting.recovering(readBytes, allBytes);
+            }
+        });
         awaitNetwork();
         Surroundings around =
                 new Surroundings(disk, clock, loop, Flusher.beside(flushThread, loop), spaceThread, checkpointThread);
@@ -354,11 +353,21 @@ public final class Broker implements AutoCloseable {
         return removed;
     }
 
-    /** What the broker is doing now. */
+    /** Counts what the broker has now. Not for the broker's own threads. */
     public BrokerStatus status() {
-        if (shardLoop.inEventLoop()) return currentStatus();
+        ShardRuntime serving = runtime;
+        if (serving == null)
+            throw new IllegalStateException("another broker of the cluster serves clients; ask that one");
+        BrokerStatus.Name name = new BrokerStatus.Name(VERSION, brokerId);
+        long uptimeMillis = (System.nanoTime() - startedNanos) / 1_000_000;
         try {
-            return shardLoop.submit(this::currentStatus).get(10, TimeUnit.SECONDS);
+            return serving.shard()
+                    .administrator()
+                    .submit(administrator -> administrator
+                            .figures()
+                            .thenApply(figures -> BrokerStatus.of(
+                                    name, uptimeMillis, settings, endpoint, serving, figures.backlog())))
+                    .get(10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
@@ -367,16 +376,14 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private BrokerStatus currentStatus() {
-        ShardRuntime serving = runtime;
-        if (serving == null)
-            throw new IllegalStateException("another broker of the cluster serves clients; ask that one");
-        return status.get(serving.shard().state().destinations().size() + endpoint.connections());
-    }
-
-    private BrokerStatus countedStatus() {
-        long uptimeMillis = (System.nanoTime() - startedNanos) / 1_000_000;
-        return BrokerStatus.of(new BrokerStatus.Name(VERSION, brokerId), uptimeMillis, settings, endpoint, runtime);
+    /** Where the administration of a server comes in. */
+    public Inspection inspection() {
+        return new Inspection(
+                endpoint,
+                loop,
+                () -> runtime,
+                member,
+                settings.authenticator().access().audit());
     }
 
     /** Where other brokers of the cluster reach this one, as host:port. */

@@ -2,13 +2,11 @@ package org.larchmq.broker;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 import org.larchmq.broker.session.Budget;
+import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
-import org.larchmq.broker.state.Destination;
 import org.larchmq.protocol.larch.Endpoint;
 
 /**
@@ -45,20 +43,15 @@ public record BrokerStatus(
     /** Which program this is, and which of its processes. */
     record Name(String version, String brokerId) {}
 
-    /** Counts what there is now. On the shard's loop. */
+    /** On the shard's loop. */
     static BrokerStatus of(
-            Name name, long uptimeMillis, BrokerSettings settings, Endpoint endpoint, ShardRuntime runtime) {
-        int queues = 0;
-        int topics = 0;
-        long unsettled = 0;
-        long deadLetters = 0;
+            Name name,
+            long uptimeMillis,
+            BrokerSettings settings,
+            Endpoint endpoint,
+            ShardRuntime runtime,
+            Backlog backlog) {
         Shard shard = runtime.shard();
-        for (Destination destination : shard.state().destinations()) {
-            if (destination.isTopic()) topics++;
-            else queues++;
-            unsettled += destination.unsettledMessages();
-            if (shard.isForDeadLetters(destination)) deadLetters += destination.unsettledMessages();
-        }
         List<Budget> budgets = new ArrayList<>(endpoint.budgets());
         budgets.addAll(shard.budgets());
         return new BrokerStatus(
@@ -67,10 +60,10 @@ public record BrokerStatus(
                 uptimeMillis,
                 endpoint.port(),
                 endpoint.outputBytes(),
-                queues,
-                topics,
-                unsettled,
-                deadLetters,
+                backlog.queues(),
+                backlog.topics(),
+                backlog.unsettled(),
+                backlog.deadLetters(),
                 shard.log().startOffset(),
                 shard.log().endOffset(),
                 shard.log().flushedOffset(),
@@ -78,23 +71,5 @@ public record BrokerStatus(
                 shard.log().acceptsMessages(),
                 runtime.scrub().toText(),
                 budgets);
-    }
-
-    /** One "key: value" line each. */
-    public String toText() {
-        return "version: " + version + "\n"
-                + "broker: " + brokerId + "\n"
-                + "uptime: " + String.format(Locale.ROOT, "%.1f s", uptimeMillis / 1000.0) + "\n"
-                + "port: " + port + "\n"
-                + "queues: " + queues + "\n"
-                + "topics: " + topics + "\n"
-                + "unsettled messages: " + unsettledMessages + "\n"
-                + "dead letters: " + deadLetters + "\n"
-                + "log bytes: " + (logEndOffset - logStartOffset) + "\n"
-                + "log: " + logStartOffset + " to " + logEndOffset + ", flushed to " + logFlushedOffset + "\n"
-                + "flush: " + flush.name().toLowerCase(Locale.ROOT) + "\n"
-                + "accepts messages: " + (acceptsMessages ? "yes" : "no, the disk is at its high-water mark") + "\n"
-                + "damage check: " + damageCheck + "\n"
-                + budgets.stream().map(budget -> budget + "\n").collect(Collectors.joining());
     }
 }

@@ -90,11 +90,6 @@ final class ClusterFront implements Front {
     }
 
     @Override
-    public String status() {
-        return host.status();
-    }
-
-    @Override
     public void removed(String why) {
         removed.accept(why);
     }

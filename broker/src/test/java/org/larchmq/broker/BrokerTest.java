@@ -30,7 +30,8 @@ class BrokerTest {
     @Test
     void aStoppedBrokerSaysThatItIsAndMayBeStoppedAgain() throws Exception {
         Broker broker = Broker.startInMemory(settings, CAPACITY);
-        assertThat(broker.status().toText()).contains("port: " + broker.port(), "accepts messages: yes");
+        assertThat(broker.status().port()).isEqualTo(broker.port());
+        assertThat(broker.status().acceptsMessages()).isTrue();
         assertThat(broker.stop()).isTrue();
         assertThat(broker.stop()).isTrue();
         assertThat(broker.failure()).isNotDone();

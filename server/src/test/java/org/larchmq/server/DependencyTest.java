@@ -36,6 +36,18 @@ class DependencyTest {
                         "org.larchmq.tls",
                         "org.larchmq.scram",
                         "org.larchmq.broker.access",
+                        "org.larchmq.broker.administration",
+                        "org.larchmq.broker.bulk",
+                        "org.larchmq.broker.query",
+                        "org.larchmq.broker.session",
+                        "org.larchmq.broker.state",
+                        "javax.management",
+                        "javax.naming",
+                        "javax.net.ssl",
+                        "jakarta.jms",
+                        "org.eclipse.jetty..",
+                        "tools.jackson.core..",
+                        "io.prometheus.metrics..",
                         "picocli..",
                         "org.snakeyaml.engine..",
                         "org.slf4j..",
@@ -51,6 +63,29 @@ class DependencyTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.larchmq.store..")
+                .check(SERVER);
+    }
+
+    @Test
+    void onlyTheHttpPackageKnowsJetty() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("org.larchmq.server.http")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.eclipse.jetty..")
+                .check(SERVER);
+    }
+
+    @Test
+    void noOperationLoadsAClassOpensAFileConnectsOutOrRunsACommand() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.larchmq.server.operation")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "java\\.(net\\..*|io\\..*|nio\\.file\\.Files|nio\\.channels\\..*|lang\\.(ClassLoader|Runtime|ProcessBuilder|reflect\\..*))|javax\\.naming\\..*")
                 .check(SERVER);
     }
 

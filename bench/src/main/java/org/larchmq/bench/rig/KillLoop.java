@@ -90,7 +90,7 @@ final class KillLoop extends Rig {
                     "cycle %3d/%d   up %,5d ms   ready again in %.2f s   history %,d records",
                     cycle, cycles, upMillis, running.secondsToReady(), history.records());
             if (load.longestIdleSeconds() > 30) throw new RigException("a producer has not moved for 30 s");
-            if (extensions && cycle % REDRIVE_EVERY == 0) administer(data, "dead", "redrive", "--yes");
+            if (extensions && cycle % REDRIVE_EVERY == 0) administer(data, "message", "redrive", "DLQ", "--yes");
         }
         if (extensions) halves.finish();
         if (waitingPerSecond > 0) checkMoved(data);

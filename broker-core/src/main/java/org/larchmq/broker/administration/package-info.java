@@ -1,8 +1,8 @@
 /**
- * Carries out what administrators ask for: each command goes to the room that knows it.
+ * Carries out what administrators ask for: each request goes to the room that knows it.
  *
- * <p>Called by: the door. Calls: every room that has something to show or to change, and query for what is only shown.
- * Threads: the shard's loop only. Start reading at {@link org.larchmq.broker.administration.Administrator}; the
- * commands themselves are in {@link org.larchmq.broker.session.AdminCommand}.
+ * <p>Called by: the broker module and the server's operations. Calls: every room that has something to show or to change.
+ * Threads: the shard's loop. Start reading at {@link org.larchmq.broker.administration.Administrator}; what it answers is in
+ * {@link org.larchmq.broker.session.Views}.
  */
 package org.larchmq.broker.administration;

@@ -6,13 +6,14 @@ import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
+import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.SelectedMessages;
-import org.larchmq.broker.session.AdminCommand.ChangeMessages;
-import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.store.io.StoreException;
 
 /**
  * Changes the next messages of a queue that a filter lets through, and says how to go on. Messages that consumers hold stay
@@ -20,9 +21,12 @@ import org.larchmq.message.ProtocolException;
  */
 public final class MessageChanges {
     /** Messages that one request changes, and bytes of them: a fraction of a turn of the shard. */
-    private static final int MOST_MESSAGES = 100;
+    public static final int MOST_MESSAGES = 100;
 
     private static final int MOST_BYTES = 256 << 10;
+
+    /** Each look ends after a short time; several make a step worth its flush. */
+    private static final int LOOKS = 3;
 
     private final ShardState state;
     private final Dispatcher dispatcher;
@@ -32,40 +36,64 @@ public final class MessageChanges {
         this.dispatcher = dispatcher;
     }
 
-    /** How it went. @param why of the first message that could not be changed; empty when there is none */
-    private record Outcome(int changed, int held, int failed, String why) {}
+    /** What becomes of the messages. */
+    public enum Change {
+        DELETE,
+        MOVE,
+        COPY,
+        REDRIVE
+    }
+
+    /** @param target the queue that messages are moved or copied to; otherwise empty */
+    public record Request(Change change, String queue, MessageFilter filter, String target) {}
 
     /**
-     * Changes some messages.
+     * How one step went.
      *
-     * @return one line: next (empty at the end), changed, held (left alone), failed, why
+     * @param next where the next step begins; empty after the last one
+     * @param held messages that were left alone because consumers hold them
+     * @param why  of the first message that could not be changed; empty when there is none
+     */
+    public record Step(String next, int changed, int held, int failed, String why) {}
+
+    /**
+     * Changes the next messages. Those that come after the first step are left alone.
+     *
+     * @param from "begin", the place of one message, or where the step before has ended
+     * @param most 0 to check the request and fix where it ends, without changing anything
      * @throws ProtocolException when nothing can be done: the queue, or the one that messages are to go to, is not there
      */
-    public Answer.Report run(ChangeMessages command) {
-        Destination target = targetOf(command);
+    public Step run(Request request, String from, int most) {
+        // positions mean nothing in another queue that has got the name since
+        String prefix = Listings.find(state, false, request.queue).id() + "/";
+        if (from.contains("/") && !from.startsWith(prefix)) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION, "the queue '" + request.queue + "' was deleted meanwhile");
+        }
+        Destination target = targetOf(request);
         List<WaitingMessage> found = new ArrayList<>();
         SelectedMessages messages = new SelectedMessages(
                 state,
                 dispatcher,
-                command.queue(),
-                command.from(),
-                command.filter(),
+                request.queue,
+                from.substring(from.indexOf('/') + 1),
+                request.filter,
                 (place, deliveries, message, trail) -> found.add(place));
-        boolean more = messages.next(Math.min(command.most(), MOST_MESSAGES), MOST_BYTES);
-        String next = more ? messages.positionAndEnd().toString() : "";
-        Outcome outcome = change(found, command.change(), target);
-        String line = "next=" + next + "\tchanged=" + outcome.changed + "\theld=" + outcome.held + "\tfailed="
-                + outcome.failed + "\twhy=" + outcome.why;
-        return new Answer.Report(line + "\n", !more);
+        int wanted = Math.min(most, MOST_MESSAGES);
+        boolean more = true;
+        for (int looks = 0; more && looks < LOOKS; looks++)
+            more = messages.next(wanted - found.size(), MOST_BYTES / LOOKS);
+        return change(found, request.change, target, more ? prefix + messages.positionAndEnd() : "");
     }
 
-    /** Null for other changes than a move. */
-    private Destination targetOf(ChangeMessages command) {
-        if (command.change() != ChangeMessages.Change.MOVE) return null;
+    /** Null for changes without a target. */
+    private Destination targetOf(Request command) {
+        if (command.change != Change.MOVE && command.change != Change.COPY) return null;
         Destination target = state.find(false, command.target());
         if (target == null) {
             throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION, "there is no queue '" + command.target() + "' to move messages to");
+                    ErrorCode.INVALID_DESTINATION,
+                    "there is no queue '" + command.target() + "' to put the messages into; create it first");
         }
         if (command.target().equals(command.queue())) {
             throw new ProtocolException(
@@ -82,7 +110,7 @@ public final class MessageChanges {
         return target;
     }
 
-    private Outcome change(List<WaitingMessage> found, ChangeMessages.Change change, Destination target) {
+    private Step change(List<WaitingMessage> found, Change change, Destination target, String next) {
         Forwarder forwarder = dispatcher.forwarder();
         Settling purged = new Settling(dispatcher);
         int changed = 0;
@@ -92,22 +120,27 @@ public final class MessageChanges {
         for (WaitingMessage message : found) {
             boolean isFree = dispatcher.isAvailable(
                     message.subscription(), message.priority(), message.queueOffset(), message.inMemory());
-            if (!isFree) {
+            if (!isFree && change != Change.COPY) {
                 held++;
                 continue;
             }
             try {
-                switch (change) {
-                    case PURGE -> purged.settle(message);
+                if (change == Change.DELETE) purged.settle(message);
+                boolean wasThere = switch (change) {
+                    case DELETE -> true;
                     case MOVE -> forwarder.move(message, target);
+                    case COPY -> forwarder.copy(message, target);
                     case REDRIVE -> forwarder.redrive(message);
-                }
-                changed++;
+                };
+                if (wasThere) changed++;
+            } catch (StoreException e) {
+                if (!e.error().isPassing()) throw e;
+                if (failed++ == 0) why = e.getMessage();
             } catch (ProtocolException e) {
                 if (failed++ == 0) why = e.getMessage();
             }
         }
         purged.write();
-        return new Outcome(changed, held, failed, why);
+        return new Step(next, changed, held, failed, why);
     }
 }

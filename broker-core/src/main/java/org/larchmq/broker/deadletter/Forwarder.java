@@ -122,11 +122,26 @@ public final class Forwarder {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
-        Destination from = message.destination();
-        Trail before = trailOf(message, stored);
-        Trail trail = before == null ? Trail.ofMoved(from.kind(), from.name()) : before;
-        forward(message, stored, new Target(queue, 0), givenUpBy(stored), trail);
+        forward(message, stored, new Target(queue, 0), givenUpBy(stored), trailAfterMove(message, stored));
         return true;
+    }
+
+    /** Puts a copy of a message into another queue, with the same JMSMessageID; false when the message is gone. */
+    public boolean copy(WaitingMessage message, Destination queue) {
+        StoredPayload stored = read(message);
+        if (stored == null) return false;
+        checkRoom();
+        // an entry that names no former place settles nothing
+        Detour detour = new Detour(
+                message.subscription().id(), Detour.IN_MEMORY, givenUpBy(stored), trailAfterMove(message, stored));
+        append(stored, new Target(queue, 0), detour);
+        return true;
+    }
+
+    private Trail trailAfterMove(WaitingMessage message, StoredPayload stored) {
+        Trail before = trailOf(message, stored);
+        Destination from = message.destination();
+        return before == null ? Trail.ofMoved(from.kind(), from.name()) : before;
     }
 
     /**
@@ -202,16 +217,24 @@ public final class Forwarder {
         Subscription from = message.subscription();
         boolean isLogged = !message.inMemory() && from.isDurable();
         long place = isLogged ? message.queueOffset() : Detour.IN_MEMORY;
-        Detour detour = new Detour(from.id(), place, givenUpBy, trail);
-        if (StoredPayload.headBytes(detour) + stored.message().size() > log.maxPayloadBytes()) {
-            detour = new Detour(from.id(), place, givenUpBy, trail.bare());
-        }
-        int holder = target.holder.id();
-        long queueOffset = state.nextQueueOffset(holder, message.priority());
-        journal.append(new MessageForwarded(
-                stored.destinationId(), holder, target.onlyFor, queueOffset, detour, stored.message()));
+        append(stored, target, new Detour(from.id(), place, givenUpBy, trail));
         if (message.inMemory()) state.settleInMemory(from, message.priority(), message.queueOffset());
         else if (!isLogged) state.settleSoft(from, message.priority(), message.queueOffset());
+    }
+
+    private void append(StoredPayload stored, Target target, Detour whole) {
+        boolean fits = StoredPayload.headBytes(whole) + stored.message().size() <= log.maxPayloadBytes();
+        Detour detour = fits
+                ? whole
+                : new Detour(
+                        whole.subscriptionId(),
+                        whole.queueOffset(),
+                        whole.givenUpBy(),
+                        whole.trail().bare());
+        int holder = target.holder.id();
+        long queueOffset = state.nextQueueOffset(holder, stored.message().priority());
+        journal.append(new MessageForwarded(
+                stored.destinationId(), holder, target.onlyFor, queueOffset, detour, stored.message()));
     }
 
     /** An unclean stop has taken a volatile message out of the log: nobody else may come to its place. */

@@ -2,7 +2,10 @@ package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.SessionOutput;
@@ -39,6 +42,7 @@ public final class Browser {
         public static final Position BEGIN = new Position(Destination.PRIORITIES - 1, 0, 0, List.of());
 
         private static final String BEGIN_TEXT = "begin";
+        private static final Pattern PLACE = Pattern.compile("(\\d)([LM])(\\d{1,18})");
 
         public Position {
             ends = List.copyOf(ends);
@@ -55,6 +59,10 @@ public final class Browser {
          */
         public static Position parse(String text) {
             if (text.equals(BEGIN_TEXT)) return BEGIN;
+            Matcher place = PLACE.matcher(text);
+            if (place.matches())
+                return only(
+                        Integer.parseInt(place.group(1)), place.group(2).equals("M"), Long.parseLong(place.group(3)));
             String[] parts = text.split("-", -1);
             try {
                 if (parts.length == 3 || parts.length == 3 + 2 * Destination.PRIORITIES) {
@@ -68,6 +76,17 @@ public final class Browser {
             }
             throw new IllegalArgumentException(
                     "a page begins after an id of the page before, such as 4-120-7; '" + text + "' is none");
+        }
+
+        /** Names one message, such as 4L120. A browser that begins there shows that message and ends. */
+        public static String of(WaitingMessage message) {
+            return message.priority() + (message.inMemory() ? "M" : "L") + message.queueOffset();
+        }
+
+        private static Position only(int priority, boolean inMemory, long offset) {
+            List<Long> ends = new ArrayList<>(Collections.nCopies(2 * Destination.PRIORITIES, 0L));
+            ends.set(2 * priority + (inMemory ? 1 : 0), offset + 1);
+            return new Position(priority, inMemory ? 0 : offset, inMemory ? offset : 0, ends);
         }
 
         @Override
@@ -115,6 +134,13 @@ public final class Browser {
     public void beginAt(Position position) {
         from = position;
         priority = position.priority();
+    }
+
+    /** Passes over the messages of a priority before an offset. To be called after {@link #beginAt}. */
+    public void skipTo(int ofPriority, boolean inMemory, long queueOffset) {
+        if (!begun) takeSnapshot();
+        long[] next = inMemory ? nextInMemory : nextLogged;
+        next[ofPriority] = Math.max(next[ofPriority], queueOffset);
     }
 
     /** Behind the message that was sent last, or whose turn has come since. */

@@ -119,6 +119,11 @@ public final class Consumer implements Taker {
         return held.size();
     }
 
+    /** Held messages that the application has not been handed, as far as the client has said. */
+    public int prefetchedMessages() {
+        return (int) Math.max(0, Math.min(held.size(), held.nextSequence() - 1 - lastHanded));
+    }
+
     HeldMessages held() {
         return held;
     }

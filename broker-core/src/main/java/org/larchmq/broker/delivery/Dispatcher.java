@@ -52,6 +52,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final BranchKeys branchKeys;
     private final Forwarder forwarder;
     private final ExpiredMessages expired;
+    private final Pauses pauses;
     private final Selectors selectors = new Selectors();
     /** What wants little, and what takes its turn with others that want much. */
     private final ArrayDeque<Feed> ready = new ArrayDeque<>();
@@ -86,6 +87,7 @@ public final class Dispatcher implements DeliveryTurn {
         this.redeliveryRules = redeliveryRules;
         this.forwarder = new Forwarder(state, journal, log, clock::currentTimeMillis);
         this.expired = new ExpiredMessages(redeliveryRules, forwarder);
+        this.pauses = new Pauses(redeliveryRules);
         this.branchKeys = new BranchKeys(state, this);
         branchKeys.recovered();
     }
@@ -173,7 +175,7 @@ public final class Dispatcher implements DeliveryTurn {
         turnUntilNanos = now + nanos;
         hasTurn = true;
         try {
-            return feed.dispatch(TURN_MESSAGES);
+            return !pauses.holdsBack(feed) && feed.dispatch(TURN_MESSAGES);
         } finally {
             hasTurn = false;
         }
@@ -324,6 +326,7 @@ public final class Dispatcher implements DeliveryTurn {
         feeds.remove(feed.subscription(), feed);
         withDelayed.remove(feed);
         withoutRoom.remove(feed);
+        pauses.forget(feed);
         if (feed.isInReadyList()) {
             ready.remove(feed);
             waiting.remove(feed);
@@ -375,6 +378,10 @@ public final class Dispatcher implements DeliveryTurn {
     /** Takes messages from one queue to another. */
     public Forwarder forwarder() {
         return forwarder;
+    }
+
+    public Pauses pauses() {
+        return pauses;
     }
 
     /** What becomes of expired messages. */

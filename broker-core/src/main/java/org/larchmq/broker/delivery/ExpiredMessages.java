@@ -5,6 +5,7 @@ import org.larchmq.broker.deadletter.Failure;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -39,6 +40,7 @@ public final class ExpiredMessages {
         Destination queue = redeliveryRules.expiryQueueOf(message.subscription().destination());
         int attempts = message.cursor().attempts(message.queueOffset());
         forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));
+        message.subscription().destination().count(Traffic.Event.EXPIRED, 1);
         return true;
     }
 

@@ -5,6 +5,7 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -123,6 +124,7 @@ final class HandOver {
             WaitingMessage expired = new WaitingMessage(subscription, lane.priority(), offset, inMemory);
             dispatcher.expired().keepOrWait(expired, dispatcher);
         } else {
+            lane.destination().count(Traffic.Event.EXPIRED, 1);
             settle(lane.priority(), offset, inMemory);
         }
     }
@@ -135,8 +137,11 @@ final class HandOver {
                 .deliver(consumer.id(), held.nextSequence(), count, message.ref(), dispatcher.trailOf(subscription));
         consumer.useCredit(creditBytes);
         consumer.served();
+        subscription.destination().count(Traffic.Event.OUT, 1);
+        if (count > 1) subscription.destination().count(Traffic.Event.REDELIVERED, 1);
         if (consumer.isUntracked()) {
             held.skip();
+            subscription.destination().count(Traffic.Event.ACKNOWLEDGED, 1);
             settle(priority, offset, inMemory);
         } else {
             held.add(offset, priority, inMemory);

@@ -1,13 +1,13 @@
 package org.larchmq.broker.delivery;
 
 import java.util.List;
+import java.util.Optional;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.order.KeyState;
 import org.larchmq.broker.order.Place;
-import org.larchmq.broker.session.Answer;
-import org.larchmq.broker.session.ReportPage;
-import org.larchmq.broker.session.ReportPage.Line;
+import org.larchmq.broker.session.Views.KeyView;
+import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
@@ -29,28 +29,23 @@ public final class KeyAdministration {
         this.redeliveries = redeliveries;
     }
 
-    /** @param after the id of the last line of the page before; 0 for the first page */
-    public Answer.Report list(Subscription subscription, int after) {
-        ReportPage page = new ReportPage();
+    /** @param after where the page before ended; 0 for the first page */
+    public Page<KeyView> list(Subscription subscription, int after, int limit) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
-        if (keyed == null) return page.end(true);
-        List<KeyState<Consumer>> keys = keyed.order().list(after, ReportPage.MOST_LINES);
-        for (KeyState<Consumer> key : keys) if (!page.add(describe(subscription, key))) return page.end(false);
-        return page.end(keys.size() < ReportPage.MOST_LINES);
+        List<KeyState<Consumer>> keys =
+                keyed == null ? List.of() : keyed.order().list(after, limit);
+        String next =
+                keys.size() < limit ? "" : Integer.toString(keys.get(limit - 1).hash());
+        return new Page<>(keys, next, Optional.empty()).map(key -> describe(subscription, key));
     }
 
-    private Line describe(Subscription subscription, KeyState<Consumer> key) {
+    private KeyView describe(Subscription subscription, KeyState<Consumer> key) {
         int priority = Place.priority(key.place());
         long offset = Place.queueOffset(key.place());
         boolean inMemory = Place.inMemory(key.place());
         var cursor = inMemory ? subscription.inMemory(priority) : subscription.logged(priority);
-        return new Line(key.hash())
-                .with("name", nameOf(subscription, priority, offset, inMemory))
-                .with("state", stateOf(key))
-                .with("held", key.held())
-                .with("waiting", key.waiting())
-                .with("attempts", cursor.attempts(offset))
-                .with("holder", holderOf(key));
+        String name = nameOf(subscription, priority, offset, inMemory);
+        return new KeyView(name, stateOf(key), key.held(), key.waiting(), cursor.attempts(offset), holderOf(key));
     }
 
     private static String stateOf(KeyState<Consumer> key) {

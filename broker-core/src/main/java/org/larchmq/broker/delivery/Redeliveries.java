@@ -9,6 +9,7 @@ import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
 
 /**
  * Gives messages that a consumer holds back to their subscription: for another attempt, or to the dead-letter queue when
@@ -310,6 +311,7 @@ public final class Redeliveries {
         Destination queue =
                 dispatcher.redeliveryRules().queueOf(message.subscription().destination());
         dispatcher.forwarder().giveUp(message, queue, new Failure(reason, said.cause(), attempts, attempt.consumer));
+        message.subscription().destination().count(Traffic.Event.DEAD_LETTERED, 1);
         dispatcher
                 .feed(message.subscription())
                 .heldKeys()

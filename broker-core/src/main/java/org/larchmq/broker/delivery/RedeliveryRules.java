@@ -21,6 +21,9 @@ public interface RedeliveryRules {
      */
     boolean parksKeys(Destination destination);
 
+    /** Whether consumers of a destination get nothing for now. */
+    boolean isPaused(Destination destination);
+
     /** The dead-letter queue of a destination, made when it is missing. */
     Destination queueOf(Destination destination);
 

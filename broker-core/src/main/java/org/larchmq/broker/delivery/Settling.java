@@ -9,6 +9,7 @@ import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
 
 /**
  * The messages that one request settles: collected first, then written to the log, and only then let go, so that nothing
@@ -120,6 +121,7 @@ public final class Settling {
             Feed feed = release.consumer.feed();
             boolean tells = areSettled && feed.heldKeys().matter();
             boolean wasFull = !release.consumer.canTake();
+            int heldBefore = held.size();
             for (long sequence = release.fromSequence; sequence < release.toSequence; sequence++) {
                 if (!held.isHeld(sequence)) continue;
                 if (tells) {
@@ -128,6 +130,7 @@ public final class Settling {
                 }
                 held.remove(sequence);
             }
+            feed.subscription().destination().count(Traffic.Event.ACKNOWLEDGED, heldBefore - held.size());
             if (wasFull && release.consumer.canTake()) feed.consumerReady();
         }
     }

@@ -2,7 +2,6 @@ package org.larchmq.broker.door;
 
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
-import org.larchmq.broker.session.Administration;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -17,18 +16,15 @@ import org.larchmq.message.ProtocolException;
 public final class Door implements BrokerDoor {
     private final Rooms rooms;
     private final Sessions sessions;
-    private final Administration administration;
     private final Foundation shard;
     private final CommitCycle cycle;
     private final MessageBodies bodies;
     private final int maxMessageBytes;
     private final ClientIds clientIds = new ClientIds();
 
-    public Door(
-            Rooms rooms, Sessions sessions, Administration administration, MessageBodies bodies, int maxMessageBytes) {
+    public Door(Rooms rooms, Sessions sessions, MessageBodies bodies, int maxMessageBytes) {
         this.rooms = rooms;
         this.sessions = sessions;
-        this.administration = administration;
         this.shard = rooms.shard();
         this.cycle = shard.cycle();
         this.bodies = bodies;
@@ -40,8 +36,7 @@ public final class Door implements BrokerDoor {
         if (cycle.isDown()) throw new ProtocolException(ErrorCode.STOPPING, "the broker is stopping");
         long number = sessions.nextNumber();
         String anonymousName = "\0" + shard.state().epoch() + "-" + number; // no client id can be like it
-        OpenSession session =
-                new OpenSession(rooms, sessions, administration, new Client(number, anonymousName, login, output));
+        OpenSession session = new OpenSession(rooms, sessions, new Client(number, anonymousName, login, output));
         sessions.joined(session);
         return session;
     }

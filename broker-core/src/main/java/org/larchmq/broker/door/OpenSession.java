@@ -5,9 +5,8 @@ import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
-import org.larchmq.broker.session.AdminCommand;
-import org.larchmq.broker.session.Administration;
 import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -16,6 +15,7 @@ import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.SessionTransactions;
@@ -32,7 +32,7 @@ import org.larchmq.store.log.CommitLog;
  */
 public final class OpenSession implements BrokerSession {
     private final Sessions sessions;
-    private final Administration administration;
+    private final Scheduling scheduling;
     private final Client client;
     private final CommitCycle cycle;
     private final CommitLog log;
@@ -45,9 +45,9 @@ public final class OpenSession implements BrokerSession {
     private final Branches branches;
     private final Halves halves;
 
-    OpenSession(Rooms rooms, Sessions sessions, Administration administration, Client client) {
+    OpenSession(Rooms rooms, Sessions sessions, Client client) {
         this.sessions = sessions;
-        this.administration = administration;
+        this.scheduling = rooms.scheduling();
         this.client = client;
         this.cycle = rooms.shard().cycle();
         this.log = rooms.shard().log();
@@ -313,9 +313,9 @@ public final class OpenSession implements BrokerSession {
     // ---- the rest
 
     @Override
-    public void administer(int requestId, AdminCommand command) {
+    public void reschedule(int requestId, ScheduleRequest request) {
         long before = begin();
-        administration.run(client, requestId, command);
+        scheduling.run(client, requestId, request);
         end(before);
     }
 

@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
 
 /** The sessions that are open. Shard thread only. */
 public final class Sessions {
@@ -21,6 +23,13 @@ public final class Sessions {
 
     void left(OpenSession session) {
         open.remove(session.client().number());
+    }
+
+    /** @throws ProtocolException CONSUMER_UNKNOWN when no open session has this number */
+    public OpenSession find(long number) {
+        OpenSession session = open.get(number);
+        if (session != null) return session;
+        throw new ProtocolException(ErrorCode.CONSUMER_UNKNOWN, "there is no connection " + number);
     }
 
     /** All of them, in the order in which they came. */

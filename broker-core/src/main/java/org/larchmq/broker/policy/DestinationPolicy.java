@@ -29,6 +29,7 @@ public final class DestinationPolicy {
     private final Set<String> deadLetterQueues = new HashSet<>();
     private DestinationRules runTimeRules;
     private long changesSeen;
+    private boolean pausesAny;
 
     /** @param origin where the value comes from, in the words of an operator */
     public record Effective(DestinationSetting<?> setting, String text, String origin) {}
@@ -62,6 +63,19 @@ public final class DestinationPolicy {
         changesSeen = runTime.changes();
         remembered.clear();
         findDeadLetterQueues();
+        pausesAny = pausesAny(configured.rules()) || pausesAny(runTimeRules);
+    }
+
+    private static boolean pausesAny(DestinationRules rules) {
+        for (var values : rules.values().values())
+            if ("true".equals(values.get(DestinationSettings.PAUSED))) return true;
+        return false;
+    }
+
+    /** Whether a destination is paused. Asked for each turn of delivery, so it looks nothing up while nothing is paused. */
+    public boolean isPaused(Destination destination) {
+        if (changesSeen != runTime.changes()) takeOver();
+        return pausesAny && of(destination, DestinationSettings.PAUSED);
     }
 
     private Map<DestinationSetting<?>, Object> remember(Destination destination) {
@@ -103,6 +117,12 @@ public final class DestinationPolicy {
     public boolean isDeadLetterQueue(Destination destination) {
         if (changesSeen != runTime.changes()) takeOver();
         return !destination.isTopic() && deadLetterQueues.contains(destination.name());
+    }
+
+    /** The names of the queues for dead letters and expired messages, whether they exist or not. */
+    public Set<String> deadLetterQueues() {
+        if (changesSeen != runTime.changes()) takeOver();
+        return Set.copyOf(deadLetterQueues);
     }
 
     private void findDeadLetterQueues() {

@@ -73,7 +73,7 @@ public final class SettingChanges {
         if (values == null) {
             DestinationPattern.parse(pattern);
             throw new IllegalArgumentException(
-                    "nothing was set for '" + pattern + "' at run time; `destination show` lists what was");
+                    "nothing was set for '" + pattern + "' at run time; `larchmq destination settings` lists what was");
         }
         if (!name.isEmpty() && !values.containsKey(name)) {
             DestinationSettings.find(name);

@@ -1,53 +1,71 @@
 package org.larchmq.broker.query;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.larchmq.broker.journal.AckList;
-import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.TransactionView;
 import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.BranchId;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.ProtocolException;
 
-/**
- * Says for people which branches of distributed transactions are prepared, and which half messages are not decided: a line for
- * each. Shard thread only.
- */
+/** Lists prepared branches of distributed transactions, and half messages that are not decided. Shard thread only. */
 public final class BranchListing {
-    private static final int MOST_HALVES = 100;
-
     private BranchListing() {}
 
-    public static String describe(ShardState state, long nowMillis) {
-        StringBuilder lines = new StringBuilder();
-        for (PreparedBranch branch : state.branches().all()) {
-            String outcome = branch.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-');
-            lines.append(branch.id()).append(' ').append(outcome);
-            long seconds = Math.max(0, nowMillis - branch.preparedAtMillis()) / 1000;
-            lines.append(", prepared ").append(seconds).append(" s ago");
-            if (!branch.user().isEmpty()) lines.append(" by ").append(branch.user());
-            lines.append(", sends ").append(branch.messages());
-            lines.append(", consumes ").append(consumed(branch)).append('\n');
-        }
-        addHalves(state.halves(), nowMillis, lines);
-        return lines.length() == 0 ? "no prepared transactions\n" : lines.toString();
+    /** Lists the oldest branches, then half messages. Deciding some brings the next ones onto the one page. */
+    public static Page<TransactionView> list(ShardState state, long nowMillis, int limit) {
+        List<TransactionView> found = new ArrayList<>();
+        state.branches().all().stream().limit(limit).forEach(branch -> found.add(view(branch, nowMillis)));
+        for (Half half : state.halves().some(limit - found.size())) found.add(view(half, nowMillis));
+        return new Page<>(
+                found,
+                "",
+                Optional.of((long) state.branches().size() + state.halves().size()));
     }
 
-    private static void addHalves(HalfMessages halves, long nowMillis, StringBuilder lines) {
-        for (Half half : halves.some(MOST_HALVES)) {
-            long seconds = Math.max(0, nowMillis - half.preparedAtMillis()) / 1000;
-            lines.append(MessageLayout.messageId(half.producerId(), half.sequence()))
-                    .append(" half, prepared ");
-            lines.append(seconds).append(" s ago, sends ").append(half.count());
-            lines.append(", checked ").append(half.checks()).append(" times\n");
+    /** @throws ProtocolException XA_UNKNOWN */
+    public static TransactionView find(ShardState state, long nowMillis, String id) {
+        if (id.startsWith("ID:")) {
+            ScheduleRequest.MessageId message = ScheduleRequest.MessageId.parse(id);
+            Half half = state.halves().find(message.producerId(), message.sequence());
+            if (half != null) return view(half, nowMillis);
+        } else {
+            PreparedBranch branch = state.branches().find(BranchId.parse(id));
+            if (branch != null) return view(branch, nowMillis);
         }
-        if (halves.size() > MOST_HALVES)
-            lines.append("and ").append(halves.size() - MOST_HALVES).append(" more half messages\n");
+        throw new ProtocolException(ErrorCode.XA_UNKNOWN, "there is no prepared transaction " + id);
     }
 
-    private static long consumed(PreparedBranch branch) {
-        long sum = 0;
+    private static TransactionView view(Half half, long nowMillis) {
+        String id = MessageLayout.messageId(half.producerId(), half.sequence());
+        return new TransactionView(
+                id, "half", seconds(half.preparedAtMillis(), nowMillis), "", half.count(), 0, half.checks());
+    }
+
+    private static TransactionView view(PreparedBranch branch, long nowMillis) {
+        long consumed = 0;
         for (AckList.Part part : branch.acknowledged().parts())
-            sum += part.queueOffsets().offsets();
-        return sum;
+            consumed += part.queueOffsets().offsets();
+        String outcome = branch.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return new TransactionView(
+                branch.id().toString(),
+                outcome,
+                seconds(branch.preparedAtMillis(), nowMillis),
+                branch.user(),
+                branch.messages(),
+                consumed,
+                0);
+    }
+
+    private static long seconds(long sinceMillis, long nowMillis) {
+        return Math.max(0, nowMillis - sinceMillis) / 1000;
     }
 }

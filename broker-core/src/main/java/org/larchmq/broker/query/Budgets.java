@@ -12,7 +12,6 @@ import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.send.LargeUpload;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.StagedShares;
@@ -46,9 +45,7 @@ public final class Budgets {
     }
 
     private void addDestinations(List<Budget> all) {
-        int temporary = 0;
-        for (Destination destination : state.destinations())
-            if (destination.kind().isTemporary()) temporary++;
+        int temporary = state.inventory().temporaries();
         int limit = limits.maxDestinations();
         all.add(new Budget("destinations", state.destinations().size(), limit, "", "limits.maxDestinations"));
         String shares = "limits.maxDestinations, a connection 1/10 and a user 1/2 of it";

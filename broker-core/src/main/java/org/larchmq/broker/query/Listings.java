@@ -2,202 +2,251 @@ package org.larchmq.broker.query;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.door.OpenSession;
+import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
-import org.larchmq.broker.session.AdminCommand.ListAll;
-import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Client;
-import org.larchmq.broker.session.ReportPage;
-import org.larchmq.broker.session.ReportPage.Line;
+import org.larchmq.broker.session.Views;
+import org.larchmq.broker.session.Views.ConnectionView;
+import org.larchmq.broker.session.Views.ConsumerView;
+import org.larchmq.broker.session.Views.Counts;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.SubscriptionView;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionTerms;
+import org.larchmq.broker.state.Traffic.Event;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
 
-/**
- * Says what clients have made, page by page: a line each, its fields {@code name=value} with tabs between them. The first
- * field is {@code id}; the next page begins after the id of the last line. Shard thread only.
- */
+/** Lists what clients have made: filtered, sorted and paged here, in slices. Shard thread only. */
 public final class Listings {
-    static final int PAGE_LINES = ReportPage.MOST_LINES;
-    private static final long SUBSCRIPTIONS_PER_TOPIC = 1L << 31;
-
-    private final ShardState state;
-    private final Sessions sessions;
-    private final Dispatcher dispatcher;
-
-    public Listings(ShardState state, Sessions sessions, Dispatcher dispatcher) {
-        this.state = state;
-        this.sessions = sessions;
-        this.dispatcher = dispatcher;
+    /** What destinations are sorted by; the highest figure comes first. */
+    public enum Order {
+        NAME,
+        UNSETTLED,
+        DELAYED,
+        CONSUMERS,
+        IN,
+        OUT
     }
 
-    /** Lists what clients have made. @param after the id of the last line of the page before; -1 for the first page */
-    public Answer.Report page(ListAll.What what, long after) {
-        return switch (what) {
-            case QUEUES -> queues(after);
-            case TOPICS -> topics(after);
-            case SUBSCRIPTIONS -> subscriptions(after);
-            case CONSUMERS -> consumers(after);
-            case CONNECTIONS -> connections(after);
+    /** Chooses destinations. */
+    public interface Filter {
+        boolean accepts(boolean isTopic, String name);
+    }
+
+    private final ShardState state;
+    private final DestinationPolicy policy;
+    private final Sessions sessions;
+    private final Dispatcher dispatcher;
+    private final Slices slices;
+    private final Ages ages;
+
+    public Listings(Rooms rooms, Sessions sessions, Dispatcher dispatcher, Slices slices, Ages ages) {
+        this.state = rooms.shard().state();
+        this.policy = rooms.settings().policy();
+        this.sessions = sessions;
+        this.dispatcher = dispatcher;
+        this.slices = slices;
+        this.ages = ages;
+    }
+
+    /** @throws ProtocolException INVALID_DESTINATION */
+    public static Destination find(ShardState state, boolean isTopic, String name) {
+        Destination found = state.find(isTopic, name);
+        if (found != null) return found;
+        throw new ProtocolException(
+                ErrorCode.INVALID_DESTINATION, "there is no " + (isTopic ? "topic" : "queue") + " '" + name + "'");
+    }
+
+    static String address(Destination destination) {
+        return Views.address(destination.isTopic(), destination.name());
+    }
+
+    public static Counts counts(ToLongFunction<Event> of) {
+        return new Counts(
+                of.applyAsLong(Event.IN),
+                of.applyAsLong(Event.OUT),
+                of.applyAsLong(Event.ACKNOWLEDGED),
+                of.applyAsLong(Event.REDELIVERED),
+                of.applyAsLong(Event.DEAD_LETTERED),
+                of.applyAsLong(Event.EXPIRED),
+                of.applyAsLong(Event.DROPPED));
+    }
+
+    // ---- destinations
+
+    public CompletableFuture<Page<DestinationView>> destinations(Filter filter, Order order, String after, int limit) {
+        Ranking<Destination> ranking = new Ranking<>(after, limit);
+        return slices.each(state.inventory().iterator(), each -> {
+                    if (filter.accepts(each.isTopic(), each.name()))
+                        ranking.offer(figure(each, order), each.name(), each.id(), each);
+                })
+                .thenCompose(done -> describe(ranking, this::view));
+    }
+
+    public DestinationView destination(boolean isTopic, String name) {
+        return view(find(state, isTopic, name));
+    }
+
+    public boolean isTemporary(boolean isTopic, String name) {
+        Destination found = state.find(isTopic, name);
+        return found != null && found.kind().isTemporary();
+    }
+
+    /** The names of the existing queues for dead letters and expired messages, sorted. */
+    public List<String> deadLetterQueues() {
+        return policy.deadLetterQueues().stream()
+                .filter(name -> state.find(false, name) != null)
+                .sorted()
+                .toList();
+    }
+
+    private long figure(Destination destination, Order order) {
+        return switch (order) {
+            case NAME -> 0;
+            case UNSETTLED -> destination.unsettledMessages();
+            case DELAYED -> destination.delayedMessages();
+            case CONSUMERS -> consumers(destination);
+            case IN -> destination.counted(Event.IN);
+            case OUT -> destination.counted(Event.OUT);
         };
     }
 
-    private Answer.Report queues(long after) {
-        return destinations(after, destination -> !destination.isTopic(), this::describeQueue);
+    private int consumers(Destination destination) {
+        int sum = 0;
+        for (Subscription each : destination.subscriptions()) sum += dispatcher.consumers(each);
+        return sum;
     }
 
-    private Answer.Report topics(long after) {
-        return destinations(after, Destination::isTopic, this::describeTopic);
+    private DestinationView view(Destination destination) {
+        long oldestSeconds = destination.subscriptions().stream()
+                .max(Comparator.comparingLong(Subscription::unsettled))
+                .map(slowest -> ages.seconds(slowest, true))
+                .orElse(0L);
+        return new DestinationView(
+                address(destination),
+                destination.unsettledMessages(),
+                destination.delayedMessages(),
+                consumers(destination),
+                destination.isTopic() ? destination.subscriptions().size() : 0,
+                oldestSeconds,
+                policy.isPaused(destination),
+                destination.kind().isTemporary(),
+                policy.isDeadLetterQueue(destination),
+                counts(destination::counted));
     }
 
-    private Answer.Report destinations(long after, Predicate<Destination> which, Function<Destination, Line> describe) {
-        List<Destination> next = smallest(state.destinations(), Listings::numberOf, after, which);
-        return page(next, describe);
+    // ---- subscriptions
+
+    /** Lists subscriptions of topics, the one that lags most first. */
+    public CompletableFuture<Page<SubscriptionView>> subscriptions(Filter filter, String after, int limit) {
+        Ranking<Subscription> ranking = new Ranking<>(after, limit);
+        return slices.eachSubscription(topic -> topic.isTopic() && filter.accepts(true, topic.name()), each -> {
+                    long number = each.id() != 0 ? each.id() : -System.identityHashCode(each);
+                    ranking.offer(each.unsettled(), each.destination().name(), number, each);
+                })
+                .thenCompose(done -> describe(ranking, this::view));
     }
 
-    private Line describeQueue(Destination queue) {
-        Line line = new Line(numberOf(queue)).with("name", queue.name());
-        line.with("temporary", queue.kind().isTemporary());
-        line.with("unsettled", queue.unsettledMessages());
-        line.with("delayed", queue.delayedMessages());
-        return line.with("consumers", dispatcher.consumers(queue.onlySubscription()));
+    private SubscriptionView view(Subscription subscription) {
+        SubscriptionTerms terms = subscription.terms();
+        return new SubscriptionView(
+                address(subscription.destination()),
+                terms.name(),
+                terms.name().isEmpty() ? "" : terms.owner(),
+                terms.durable(),
+                terms.shared(),
+                subscription.unsettled(),
+                ages.seconds(subscription, true),
+                dispatcher.consumers(subscription),
+                terms.selector());
     }
 
-    private Line describeTopic(Destination topic) {
-        Line line = new Line(numberOf(topic)).with("name", topic.name());
-        line.with("temporary", topic.kind().isTemporary());
-        line.with("unsettled", topic.unsettledMessages());
-        line.with("delayed", topic.delayedMessages());
-        return line.with("subscriptions", topic.subscriptions().size());
+    // ---- connections and their consumers
+
+    /** @param search part of the user, the client id or the address */
+    public CompletableFuture<Page<ConnectionView>> connections(String search, String after, int limit) {
+        Ranking<OpenSession> ranking = new Ranking<>(after, limit);
+        return slices.each(List.copyOf(sessions.all()).iterator(), session -> {
+                    Client client = session.client();
+                    if (client.user().contains(search) || client.describe().contains(search))
+                        ranking.offer(0, "", client.number(), session);
+                })
+                .thenCompose(done -> describe(ranking, Listings::view));
     }
 
-    /** Of topics. The id is the topic's, and which of its subscriptions it is. */
-    private Answer.Report subscriptions(long after) {
-        long topicId = after < 0 ? -1 : after / SUBSCRIPTIONS_PER_TOPIC - 1;
-        List<Destination> topics = smallest(
-                state.destinations(),
-                Listings::numberOf,
-                topicId,
-                destination ->
-                        destination.isTopic() && !destination.subscriptions().isEmpty());
-        ReportPage lines = new ReportPage();
-        for (Destination topic : topics) {
-            List<Subscription> all = topic.subscriptions();
-            long base = numberOf(topic) * SUBSCRIPTIONS_PER_TOPIC;
-            for (long i = Math.max(0, after + 1 - base); i < all.size(); i++) {
-                if (!lines.add(describe(base + i, all.get((int) i)))) return lines.end(false);
-            }
-        }
-        return lines.end(topics.size() < PAGE_LINES);
+    public ConnectionView connection(long id) {
+        return view(sessions.find(id));
     }
 
-    private Line describe(long id, Subscription subscription) {
-        var terms = subscription.terms();
-        Line line = new Line(id).with("topic", subscription.destination().name());
-        line.with("name", terms.name());
-        line.with("client", terms.name().isEmpty() ? "" : terms.owner());
-        line.with("durable", terms.durable());
-        line.with("shared", terms.shared());
-        line.with("unsettled", subscription.unsettled());
-        line.with("consumers", dispatcher.consumers(subscription));
-        return line.with("selector", terms.selector());
-    }
-
-    private Answer.Report connections(long after) {
-        return page(smallest(sessions.all(), Listings::numberOf, after, connection -> true), this::describe);
-    }
-
-    private Line describe(OpenSession session) {
+    private static ConnectionView view(OpenSession session) {
         Client client = session.client();
-        Line line = new Line(client.number());
-        line.with("client", client.clientId());
-        line.with("user", client.user());
-        line.with("from", client.toString());
-        line.with("consumers", session.consumers().all().size());
-        line.with("browsers", session.consumers().browsers());
-        line.with("transactions", session.transactions().open().size());
-        line.with("staged", session.transactions().share().messages());
-        return line.with("temporary", session.destinations().temporaries());
+
+        return new ConnectionView(
+                client.number(),
+                client.user(),
+                client.clientId(),
+                client.caller().address(),
+                client.product(),
+                client.sent(),
+                session.consumers().all().size(),
+                session.consumers().browsers(),
+                session.transactions().open().size(),
+                session.transactions().share().messages(),
+                session.destinations().temporaries());
     }
 
-    /** Not negative, as the ids of temporary destinations are: these come after all others. */
-    private static long numberOf(Destination destination) {
-        return Integer.toUnsignedLong(destination.id());
+    private record Owned(Client client, Consumer consumer) {}
+
+    /** @param connection 0 for all */
+    public CompletableFuture<Page<ConsumerView>> consumers(Filter filter, long connection, String after, int limit) {
+        Ranking<Owned> ranking = new Ranking<>(after, limit);
+        List<OpenSession> chosen = connection == 0 ? List.copyOf(sessions.all()) : List.of(sessions.find(connection));
+        Iterator<Owned> all = chosen.stream()
+                .flatMap(session -> session.consumers().all().stream().map(each -> new Owned(session.client(), each)))
+                .iterator();
+        return slices.each(all, each -> {
+                    Destination from = each.consumer.feed().subscription().destination();
+                    if (each.consumer.isClosed() || !filter.accepts(from.isTopic(), from.name())) return;
+                    ranking.offer(
+                            0,
+                            from.name(),
+                            each.client.number() << 32 | Integer.toUnsignedLong(each.consumer.id()),
+                            each);
+                })
+                .thenCompose(done -> describe(ranking, each -> view(each.client, each.consumer)));
     }
 
-    private static long numberOf(OpenSession session) {
-        return session.client().number();
-    }
-
-    /** The id is the connection's, and the consumer's on it. */
-    private Answer.Report consumers(long after) {
-        long connectionNumber = after < 0 ? -1 : (after >> 32) - 1;
-        List<OpenSession> connected = smallest(
-                sessions.all(),
-                Listings::numberOf,
-                connectionNumber,
-                session -> !session.consumers().all().isEmpty());
-        ReportPage lines = new ReportPage();
-        for (OpenSession session : connected) {
-            List<Consumer> next = smallest(
-                    session.consumers().all(),
-                    consumer -> idOf(session, consumer),
-                    after,
-                    consumer -> !consumer.isClosed());
-            for (Consumer consumer : next) {
-                if (!lines.add(describe(session, consumer))) return lines.end(false);
-            }
-            if (next.size() == PAGE_LINES) return lines.end(false);
-        }
-        return lines.end(connected.size() < PAGE_LINES);
-    }
-
-    private static long idOf(OpenSession session, Consumer consumer) {
-        return session.client().number() << 32 | Integer.toUnsignedLong(consumer.id());
-    }
-
-    private Line describe(OpenSession session, Consumer consumer) {
+    private static ConsumerView view(Client client, Consumer consumer) {
         Subscription subscription = consumer.feed().subscription();
-        Destination destination = subscription.destination();
-        String selector = consumer.selectorText();
-        Line line = new Line(idOf(session, consumer));
-        line.with(destination.isTopic() ? "topic" : "queue", destination.name());
-        line.with("client", session.client().clientId());
-        line.with("user", session.client().user());
-        line.with("connection", session.client().number());
-        line.with("held", consumer.heldMessages());
-        return line.with("selector", selector.isEmpty() ? subscription.terms().selector() : selector);
+        String selector =
+                consumer.selectorText().isEmpty() ? subscription.terms().selector() : consumer.selectorText();
+        return new ConsumerView(
+                address(subscription.destination()),
+                client.number(),
+                client.user(),
+                client.clientId(),
+                consumer.heldMessages(),
+                consumer.prefetchedMessages(),
+                selector);
     }
 
-    // ---- pages
-
-    private static <T> Answer.Report page(List<T> next, Function<T, Line> describe) {
-        ReportPage lines = new ReportPage();
-        for (T item : next) if (!lines.add(describe.apply(item))) return lines.end(false);
-        return lines.end(next.size() < PAGE_LINES);
-    }
-
-    /** The first of those that come behind an id, as many as fit on a page. */
-    private static <T> List<T> smallest(Iterable<T> all, ToLongFunction<T> id, long after, Predicate<T> which) {
-        PriorityQueue<T> smallest =
-                new PriorityQueue<>(Comparator.comparingLong(id).reversed());
-        for (T item : all) {
-            if (id.applyAsLong(item) <= after || !which.test(item)) continue;
-            if (smallest.size() == PAGE_LINES) {
-                if (id.applyAsLong(smallest.peek()) <= id.applyAsLong(item)) continue;
-                smallest.poll();
-            }
-            smallest.add(item);
-        }
-        List<T> ascending = new ArrayList<>(smallest);
-        ascending.sort(Comparator.comparingLong(id));
-        return ascending;
+    private <T, V> CompletableFuture<Page<V>> describe(Ranking<T> ranking, Function<T, V> view) {
+        Page<T> page = ranking.page();
+        List<V> views = new ArrayList<>();
+        return slices.each(page.items().iterator(), item -> views.add(view.apply(item)))
+                .thenApply(done -> new Page<>(views, page.next(), page.total()));
     }
 }

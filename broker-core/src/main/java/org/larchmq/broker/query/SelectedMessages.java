@@ -48,10 +48,7 @@ public final class SelectedMessages implements SessionOutput {
             ShardState state, Dispatcher dispatcher, String queue, String from, MessageFilter filter, Visitor visitor) {
         this.filter = filter;
         this.visitor = visitor;
-        Destination destination = state.find(false, queue);
-        if (destination == null) {
-            throw new ProtocolException(ErrorCode.INVALID_DESTINATION, "there is no queue '" + queue + "'");
-        }
+        Destination destination = Listings.find(state, false, queue);
         Selector selector = parse(dispatcher, filter.selector());
         this.browser = new Browser(0, this, selector, destination.onlySubscription(), dispatcher);
         browser.beginAt(Browser.Position.parse(from));
@@ -70,6 +67,10 @@ public final class SelectedMessages implements SessionOutput {
     /** Shows the next messages, at most so many; the last one may exceed the bytes. Returns whether there may be more. */
     public boolean next(int messages, int bytes) {
         return browser.browse(messages, bytes);
+    }
+
+    void skipTo(int priority, boolean inMemory, long queueOffset) {
+        browser.skipTo(priority, inMemory, queueOffset);
     }
 
     /** How far it has come. */

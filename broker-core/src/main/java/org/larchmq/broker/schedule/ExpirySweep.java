@@ -21,6 +21,7 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.StoreError;
@@ -261,6 +262,7 @@ public final class ExpirySweep {
             cycle.schedule();
             return;
         }
+        subscription.destination().count(Traffic.Event.EXPIRED, 1);
         settled++;
         if (inMemory) {
             state.settleInMemory(subscription, priority, next);

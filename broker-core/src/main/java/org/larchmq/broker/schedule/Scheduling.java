@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.commit.Foundation;
@@ -17,11 +18,11 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.Cancel;
-import org.larchmq.broker.session.ScheduleRequest.CancelAll;
 import org.larchmq.broker.session.ScheduleRequest.Filter;
-import org.larchmq.broker.session.ScheduleRequest.ListWaiting;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.ScheduleRequest.Move;
+import org.larchmq.broker.session.Views;
+import org.larchmq.broker.session.Views.ScheduledView;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
@@ -35,8 +36,7 @@ import org.larchmq.store.io.StoreException;
  * Answers what is asked about messages whose delivery time has not come. An answer leaves when what it says is as durable
  * as a message that was sent, so that a crash does not take it back. Shard thread only.
  *
- * <p>Answers are lines of {@code name=value} with tabs between them. A page begins with the line {@code next=…}: where the
- * next page goes on, empty after the last one.
+ * <p>Answers are lines of {@code name=value} with tabs between them.
  */
 public final class Scheduling {
     /** Messages that are looked at for one page, whether they are meant or not. */
@@ -55,21 +55,15 @@ public final class Scheduling {
     }
 
     /**
-     * Answers a request; one that takes messages out only when all can be found fast by their ids, some seconds after a start
+     * Answers a request; waits until all can be found fast by their ids, some seconds after a start
      * with millions of them.
-     *
-     * @throws IllegalArgumentException when it cannot be done; nothing has changed
      */
     public void run(Client client, int requestId, ScheduleRequest request) {
-        boolean onlyLooks = request instanceof ListWaiting;
-        if (!onlyLooks && schedule.index()) shard.loop().execute(() -> runAgain(client, requestId, request));
-        else answer(client, requestId, request);
-    }
 
-    private void runAgain(Client client, int requestId, ScheduleRequest request) {
         if (shard.cycle().isEnding() || client.hasEnded()) return;
         try {
-            run(client, requestId, request);
+            if (schedule.index()) shard.loop().execute(() -> run(client, requestId, request));
+            else answer(client, requestId, request);
         } catch (IllegalArgumentException e) {
             client.output().answered(requestId, new Answer.Refused(ErrorCode.ILLEGAL_STATE, e.getMessage()));
         } catch (StoreException e) {
@@ -92,8 +86,6 @@ public final class Scheduling {
         Answer answer;
         if (request instanceof Cancel cancel) answer = cancel(cancel.messages());
         else if (request instanceof Move move) answer = move(move.message(), move.deliverAtMillis());
-        else if (request instanceof ListWaiting list) answer = list(list);
-        else if (request instanceof CancelAll all) answer = cancelAll(all);
         else throw new AssertionError("no rule for " + request);
         shard.cycle().whenCommitted(client.output(), () -> client.output().answered(requestId, answer));
         shard.cycle().schedule();
@@ -177,24 +169,21 @@ public final class Scheduling {
 
     // ---- by filter
 
-    private Answer list(ListWaiting request) {
-        Page page = page(request.filter(), request.after());
-        StringBuilder lines = new StringBuilder("next=" + page.next + "\n");
-        for (DelayedPlace place : page.found) lines.append(line(place)).append('\n');
-        return new Answer.Report(lines.toString(), page.next.isEmpty());
+    /** Lists messages in the order of delivery. A page may be empty although others follow. */
+    public Views.Page<ScheduledView> list(Filter filter, String after, int limit) {
+        Page page = page(filter, after);
+        List<DelayedPlace> shown = page.found.subList(0, Math.min(limit, page.found.size()));
+        String next = shown.size() < page.found.size() ? shown.get(limit - 1).text() : page.next;
+        return new Views.Page<>(shown, next, Optional.empty()).map(this::view);
     }
 
-    private String line(DelayedPlace place) {
+    private ScheduledView view(DelayedPlace place) {
         Destination destination = shard.state().destination(place.destinationId());
-        return "id=" + new MessageId(place.producerId(), place.sequence()) + "\tdue=" + place.dueMillis() + "\tkind="
-                + (destination.isTopic() ? "topic" : "queue") + "\tdestination=" + destination.name() + "\tbytes="
-                + place.entryBytes();
-    }
-
-    private Answer cancelAll(CancelAll request) {
-        Page page = page(request.filter(), request.after());
-        if (!request.isDryRun()) cancelPlaces(page.found);
-        return new Answer.Report("next=" + page.next + "\nmessages=" + page.found.size() + "\n", page.next.isEmpty());
+        return new ScheduledView(
+                MessageLayout.messageId(place.producerId(), place.sequence()),
+                Instant.ofEpochMilli(place.dueMillis()),
+                Views.address(destination.isTopic(), destination.name()),
+                place.entryBytes());
     }
 
     private record Page(List<DelayedPlace> found, String next) {}

@@ -49,6 +49,7 @@ public final class MessageWriter {
 
     /** Stores a message that becomes visible when its transaction commits, or at its delivery time after that. */
     public void stage(Client client, long transactionId, int destination, MessageRef message) {
+        client.countSent();
         long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
         String publisher = publisherLater(client, state.destination(destination));
         journal.append(stored.set(destination, transactionId, place, !message.isPersistent(), publisher, message));

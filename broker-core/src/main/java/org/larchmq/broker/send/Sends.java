@@ -1,6 +1,7 @@
 package org.larchmq.broker.send;
 
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.commit.Timings;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.topology.SessionDestinations;
@@ -11,12 +12,15 @@ public final class Sends {
     final Admission admission;
     final MessageWriter writer;
     final DelayedDelivery delayed;
+    final Timings timings;
     /** Where this run of the broker began in the log. */
     final long runBegan;
 
     private Runnable keepsLog = () -> {};
 
-    public Sends(Foundation shard, Admission admission, MessageWriter writer, DelayedDelivery delayed) {
+    public Sends(
+            Foundation shard, Admission admission, MessageWriter writer, DelayedDelivery delayed, Timings timings) {
+        this.timings = timings;
         this.shard = shard;
         this.admission = admission;
         this.writer = writer;

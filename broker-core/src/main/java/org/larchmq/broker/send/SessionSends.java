@@ -50,6 +50,7 @@ public final class SessionSends {
     public void send(long sendSequence, int number, MessageRef message) {
         Destination destination = admission.admit(destinations, output, sendSequence, number, message);
         if (destination == null) return;
+        client.countSent();
         boolean persistent = message.isPersistent();
         boolean delayed = writer.isDelayed(message);
         boolean survives = persistent && (delayed || message.isLarge() || state.isLogged(destination));
@@ -68,6 +69,7 @@ public final class SessionSends {
         } else {
             writer.store(client, destination, message);
         }
+        if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
         cycle.schedule();

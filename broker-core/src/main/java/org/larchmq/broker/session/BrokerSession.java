@@ -158,7 +158,8 @@ public interface BrokerSession {
 
     // ---- the rest
 
-    void administer(int requestId, AdminCommand command);
+    /** Cancels delayed messages, or gives one another delivery time. */
+    void reschedule(int requestId, ScheduleRequest request);
 
     /** The client can be written to again. */
     void writable();

@@ -1,18 +1,23 @@
 package org.larchmq.broker.session;
 
 import org.larchmq.broker.access.Caller;
+import org.larchmq.message.Trail;
 
 /**
  * A client that is logged in, whatever protocol it speaks: who it is, and the way back to it. What it has open belongs to
  * the rooms above. Shard thread only.
  */
 public final class Client {
+    private static final int PRODUCT_CHARS = 100;
+
     private final long number;
     private final Login login;
     private final String anonymousName;
     private final SessionOutput output;
     private String clientId;
     private boolean ended;
+    private String product = "";
+    private long sent;
 
     /**
      * @param number        increasing, since the broker was started
@@ -62,6 +67,24 @@ public final class Client {
 
     public SessionOutput output() {
         return output;
+    }
+
+    /** What the client says that it is, with its version; empty when it says nothing. */
+    public String product() {
+        return product;
+    }
+
+    public void product(String claimed) {
+        product = Trail.cut(claimed, PRODUCT_CHARS);
+    }
+
+    /** Messages that it has sent, whatever became of their transactions. */
+    public long sent() {
+        return sent;
+    }
+
+    public void countSent() {
+        sent++;
     }
 
     /** Whether its session is over. */

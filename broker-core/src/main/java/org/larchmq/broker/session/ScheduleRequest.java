@@ -1,7 +1,9 @@
 package org.larchmq.broker.session;
 
 import java.util.List;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.ProtocolException;
 
 /** What can be asked about messages whose delivery time has not come: the closed list. */
 public sealed interface ScheduleRequest {
@@ -55,61 +57,28 @@ public sealed interface ScheduleRequest {
     /** Gives a message another delivery time, ms since 1970. */
     record Move(MessageId message, long deliverAtMillis) implements ScheduleRequest {}
 
-    /** Lists messages in the order of delivery. @param after what the page before has said; empty for the first one */
-    record ListWaiting(Filter filter, String after) implements ScheduleRequest {}
-
     /**
-     * Cancels what a filter names, page by page.
+     * Reads a request as text: "schedule cancel" and ids, or "schedule move", an id and a time in ms since 1970.
      *
-     * @param after    as in {@link ListWaiting}
-     * @param isDryRun whether the messages are only counted
-     */
-    record CancelAll(Filter filter, String after, boolean isDryRun) implements ScheduleRequest {}
-
-    /**
-     * Reads a request as {@link AdminCommands} carry it: "cancel" and ids, "move", an id and a time; "list", "count" or
-     * "cancelall" and with tabs between them: after, kind, destination, from, to (times in ms since 1970, or empty).
-     *
-     * @throws IllegalArgumentException when an operand is none
+     * @throws ProtocolException UNSUPPORTED for another command, ILLEGAL_STATE for a malformed operand
      */
     static ScheduleRequest parse(String text) {
-        String verb = text.contains(" ") ? text.substring(0, text.indexOf(' ')) : text;
-        String rest = text.substring(Math.min(text.length(), verb.length() + 1));
-        switch (verb) {
-            case "cancel" -> {
-                return new Cancel(rest.strip()
-                        .lines()
-                        .flatMap(line -> List.of(line.split(" ")).stream())
-                        .map(MessageId::parse)
-                        .toList());
-            }
-            case "move" -> {
-                String[] words = rest.split(" ");
-                if (words.length == 2) return new Move(MessageId.parse(words[0]), millis(words[1], 0));
-            }
-            case "list", "count", "cancelall" -> {
-                String[] operands = rest.split("\t", -1);
-                if (operands.length == 5) return page(verb, operands);
-            }
-            default -> {}
-        }
-        throw new IllegalArgumentException(
-                "there is no command 'schedule " + verb + "' with these operands; there are: list, cancel, move");
-    }
-
-    private static ScheduleRequest page(String verb, String[] operands) {
-        Filter filter = new Filter(
-                operands[1], operands[2], millis(operands[3], Long.MIN_VALUE), millis(operands[4], Long.MAX_VALUE));
-        if (verb.equals("list")) return new ListWaiting(filter, operands[0]);
-        return new CancelAll(filter, operands[0], verb.equals("count"));
-    }
-
-    private static long millis(String text, long otherwise) {
-        if (text.isEmpty()) return otherwise;
+        List<String> words = List.of(text.strip().split("\\s+"));
+        String verb = words.size() > 1 && words.get(0).equals("schedule") ? words.get(1) : "";
         try {
-            return Long.parseLong(text);
+            if (verb.equals("cancel"))
+                return new Cancel(words.stream().skip(2).map(MessageId::parse).toList());
+            if (verb.equals("move") && words.size() == 4)
+                return new Move(MessageId.parse(words.get(2)), Long.parseLong(words.get(3)));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a time in ms since 1970");
+            throw new ProtocolException(
+                    ErrorCode.ILLEGAL_STATE, "'" + words.get(3) + "' is not a time in ms since 1970");
+        } catch (IllegalArgumentException e) {
+            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, e.getMessage());
         }
+        throw new ProtocolException(
+                verb.isEmpty() ? ErrorCode.UNSUPPORTED : ErrorCode.ILLEGAL_STATE,
+                "the messaging port takes 'schedule cancel ID...' and 'schedule move ID TIME' only; everything else is"
+                        + " administered over HTTP, on admin.port");
     }
 }

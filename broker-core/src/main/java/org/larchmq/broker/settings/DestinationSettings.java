@@ -43,6 +43,11 @@ public final class DestinationSettings {
     /** The value of a limit that is not set. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
+    public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
+            "paused",
+            "false",
+            "true: consumers get no further messages, and senders go on.",
+            text -> choice(text, "true", true, "false", false)));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
             "key",

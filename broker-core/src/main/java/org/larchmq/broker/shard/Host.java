@@ -7,9 +7,6 @@ public interface Host {
     /** The shard cannot go on: the log failed, or an invariant broke. Told once. */
     void failed(RuntimeException cause);
 
-    /** Says for people what the broker is doing. */
-    String status();
-
     /** A replica has opened its store. The state is read-only, and current until the next call. */
     default void opened(ShardState state) {}
 }

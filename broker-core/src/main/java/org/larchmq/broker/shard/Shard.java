@@ -2,6 +2,7 @@ package org.larchmq.broker.shard;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.backlog.Backlogs;
@@ -14,6 +15,7 @@ import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.commit.SendBrake;
+import org.larchmq.broker.commit.Timings;
 import org.larchmq.broker.consume.Consumers;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.LargeBodies;
@@ -29,7 +31,6 @@ import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
-import org.larchmq.broker.query.SpaceReport;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.schedule.ExpirySweep;
 import org.larchmq.broker.schedule.RedeliveryTimer;
@@ -40,7 +41,6 @@ import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.topology.DestinationRemoval;
@@ -79,7 +79,9 @@ public final class Shard {
     private final DelayedDelivery delayed;
     private final ExpirySweep expiry;
     private final Halves halves;
-    private final SpaceReport space;
+    private final Timings timings;
+    private final Supplier<Administrator> administration;
+    private Administrator administrator; // guarded by this
     private final CleanStop cleanStop;
     private final Budgets budgets;
     private final Door door;
@@ -98,6 +100,7 @@ public final class Shard {
         this.settings = settings;
         this.log = store.log();
         this.state = store.state();
+        state.inventory().beginCounting();
         this.destinationPolicy = new DestinationPolicy(settings.destinations(), state.settings());
         Destinations destinations = new Destinations(settings, state, store.journal());
         SendBrake brake =
@@ -107,8 +110,9 @@ public final class Shard {
         this.dispatcher = new Dispatcher(state, store.journal(), log, ledger, around.clock(), redelivery);
         this.checkpointer = checkpointer;
         checkpointer.stateIsOf(log::endOffset);
-        BatchWriter writer =
-                new BatchWriter(settings.store(), log, ledger, flusher(around), checkpointer, around.clock());
+        this.timings = new Timings(around.clock());
+        Flusher flusher = timings.measuring(flusher(around), () -> log.writtenOffset() - log.flushedOffset());
+        BatchWriter writer = new BatchWriter(settings.store(), log, ledger, flusher, checkpointer, around.clock());
         this.cycle = new CommitCycle(around.loop(), log, ledger, writer, dispatcher, host::failed);
         policy.onAdvance(cycle::schedule);
         this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
@@ -135,12 +139,12 @@ public final class Shard {
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
         rooms.sends().onKeepingLog(idle::watch);
         rooms.transactions().onKeepingLog(idle::watch);
-        this.space = new SpaceReport(core);
         this.cleanStop = new CleanStop(state, store.journal(), log, rooms.branches());
         this.budgets = new Budgets(settings, rooms, sessions, dispatcher);
-        Administrator administrator = new Administrator(rooms, sessions, dispatcher, space, host::status);
         LargeBodies bodies = new LargeBodies(log, state.logPins());
-        this.door = new Door(rooms, sessions, administrator, bodies, admission.maxMessageBytes());
+        this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
+        long memoryBytes = settings.limits().memoryBudgetBytes();
+        this.administration = () -> new Administrator(rooms, sessions, dispatcher, door, timings, memoryBytes);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */
@@ -168,7 +172,7 @@ public final class Shard {
                 core,
                 guard,
                 topology,
-                new Sends(core, admission, writer, delayed),
+                new Sends(core, admission, writer, delayed, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 transactions,
                 new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed)),
@@ -220,14 +224,15 @@ public final class Shard {
         return budgets.all();
     }
 
-    /** Whether a destination is a queue for what was given up, of any other. */
-    public boolean isForDeadLetters(Destination destination) {
-        return destinationPolicy.isDeadLetterQueue(destination);
+    /** Where administration comes in. Made on first use, since an embedded broker rarely needs it. Any thread. */
+    public synchronized Administrator administrator() {
+        if (administrator == null) administrator = administration.get();
+        return administrator;
     }
 
     /** Counts who needs how much of the log, in steps, and hands it over on the loop. */
     public void countSpace(Consumer<SpaceUsage> then) {
-        space.count(then, this::fail);
+        administrator().space().count(then, this::fail);
     }
 
     /** For tests of this package. */

@@ -55,11 +55,7 @@ public final class ShardRuntime implements AutoCloseable {
      * @param background where the log prepares space
      * @throws org.larchmq.store.io.StoreException when the store is damaged or the disk fails
      */
-    public static Leading recover(BrokerSettings settings, Disk disk, Clock clock, Executor background) {
-        return recover(settings, disk, clock, background, LogOpening.USUAL);
-    }
-
-    private static Leading recover(
+    public static Leading recover(
             BrokerSettings settings, Disk disk, Clock clock, Executor background, LogOpening logs) {
         RecoveredStore store = new StoreRecovery(settings, disk, clock, background, logs)
                 .open(new Catalog(disk, DataDirectory.CATALOG))

@@ -21,7 +21,10 @@ public final class Destination {
     private int durableSubscriptions;
     private int noLocalSubscriptions;
     private int delayedMessages;
-    private long droppedMessages;
+
+    private Inventory inventory;
+    private int slot;
+    private Traffic traffic; // null while nothing has happened
     private boolean changedSinceCheckpoint = true;
 
     Destination(int id, DestinationKind kind, String name) {
@@ -111,11 +114,34 @@ public final class Destination {
 
     /** Messages that its subscriptions have lost to a limit since this broker began to serve. */
     public long droppedMessages() {
-        return droppedMessages;
+        return counted(Traffic.Event.DROPPED);
     }
 
     public void countDropped(int messages) {
-        droppedMessages += messages;
+        count(Traffic.Event.DROPPED, messages);
+    }
+
+    void listedIn(Inventory all, int atSlot) {
+        inventory = all;
+        slot = atSlot;
+    }
+
+    int slot() {
+        return slot;
+    }
+
+    /** Counts messages for the statistics of this destination and of the broker. */
+    public void count(Traffic.Event event, long messages) {
+        if (traffic == null) {
+            if (inventory == null || !inventory.isCounting()) return;
+            traffic = new Traffic();
+        }
+        traffic.add(event, messages);
+        inventory.traffic().add(event, messages);
+    }
+
+    public long counted(Traffic.Event event) {
+        return traffic == null ? 0 : traffic.of(event);
     }
 
     /** True for the first change since the last checkpoint. */

@@ -16,6 +16,7 @@ final class Directory {
     private final Map<String, Destination> queuesByName = new HashMap<>();
     private final Map<String, Destination> topicsByName = new HashMap<>();
     private final Subscriptions subscriptions = new Subscriptions();
+    private final Inventory inventory = new Inventory();
     private final Set<Destination> changed = new HashSet<>();
     private final Set<Integer> deleted = new HashSet<>();
 
@@ -37,14 +38,20 @@ final class Directory {
         return subscriptions;
     }
 
+    Inventory inventory() {
+        return inventory;
+    }
+
     void add(Destination destination) {
-        byId.put(destination.id(), destination);
+        Destination replaced = byId.put(destination.id(), destination);
+        if (replaced != null) inventory.remove(replaced);
+        inventory.add(destination);
         (destination.isTopic() ? topicsByName : queuesByName).put(destination.name(), destination);
         if (!destination.kind().isTemporary()) changed.add(destination);
     }
 
     void remove(Destination destination) {
-        byId.remove(destination.id());
+        if (byId.remove(destination.id()) != null) inventory.remove(destination);
         (destination.isTopic() ? topicsByName : queuesByName).remove(destination.name());
         destination.subscriptions().forEach(subscriptions::remove);
         if (destination.kind().isTemporary()) return;

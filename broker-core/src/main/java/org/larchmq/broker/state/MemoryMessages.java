@@ -24,6 +24,7 @@ final class MemoryMessages {
         int wanted = countWanting(destination.subscriptions(), buffer, at, publisher);
         if (wanted > 0 && !keep(destination, buffer, at, size, publisher, wanted)) return false;
         if (MessageLayout.isTracked(buffer, at)) duplicates.keptInMemory(buffer, at, arrivedAt);
+        destination.count(Traffic.Event.IN, 1);
         return true;
     }
 

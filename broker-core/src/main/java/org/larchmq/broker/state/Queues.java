@@ -87,6 +87,7 @@ final class Queues {
         if (mayExpire) expiring.note(lane, place, message.expirationMillis);
         if (message.isVolatile || !destination.hasDurableSubscriptions()) lane.overflowed();
         uncommitted.appended(lane);
+        destination.count(Traffic.Event.IN, 1);
         directory.markChanged(destination);
         if (destination.subscriptions().isEmpty() && lane.logged().endOffset() % RELEASE_STEP == 0) release(lane);
     }
@@ -157,6 +158,17 @@ final class Queues {
     }
 
     // ---- recovery and checkpoints
+
+    /** Makes every row visible, after recovery. */
+    void makeAllVisible() {
+        for (Destination destination : directory.all()) {
+            for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+                Lane lane = destination.lane(priority);
+                if (lane != null) lane.makeAllVisible();
+            }
+        }
+        uncommitted.clear();
+    }
 
     /** From where on the log has to be kept for what waits in a queue. */
     long oldestNeeded() {

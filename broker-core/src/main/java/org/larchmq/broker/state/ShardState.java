@@ -149,13 +149,7 @@ public final class ShardState implements StateMachine {
     /** After the last entry of recovery: everything stored is visible. */
     public void recovered() {
         snapshot = null;
-        for (Destination destination : directory.all()) {
-            for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
-                Lane lane = destination.lane(priority);
-                if (lane != null) lane.makeAllVisible();
-            }
-        }
-        queues.uncommitted().clear();
+        queues.makeAllVisible();
     }
 
     /** To be called after a rebuild from the log alone: see {@link RebuiltPlaces#settleMissing}. */
@@ -211,6 +205,10 @@ public final class ShardState implements StateMachine {
 
     public Collection<Destination> destinations() {
         return directory.all();
+    }
+
+    public Inventory inventory() {
+        return directory.inventory();
     }
 
     /** A topic's subscription of a name, null when there is none. */

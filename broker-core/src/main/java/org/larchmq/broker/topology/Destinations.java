@@ -47,6 +47,18 @@ public final class Destinations {
                 "the temporary destination '" + name + "' does not exist (any more): it ends with its connection");
     }
 
+    /**
+     * Creates a destination for an administrator, whatever destinations.createOnFirstUse says.
+     *
+     * @return false when it exists already
+     */
+    public boolean declare(boolean isTopic, String name) {
+        if (state.find(isTopic, Names.checkName(name)) != null) return false;
+        checkCount();
+        create(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
+        return true;
+    }
+
     private Destination create(DestinationKind kind, String name) {
         int id = state.nextId();
         journal.append(new DestinationCreated(id, kind, name));

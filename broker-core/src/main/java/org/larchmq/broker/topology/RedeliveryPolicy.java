@@ -52,6 +52,11 @@ public final class RedeliveryPolicy implements RedeliveryRules {
     }
 
     @Override
+    public boolean isPaused(Destination destination) {
+        return policy.isPaused(destination);
+    }
+
+    @Override
     public Destination queueOf(Destination destination) {
         return destinations.openOwn(policy.of(destination, DestinationSettings.DEAD_LETTER_QUEUE));
     }

@@ -13,6 +13,9 @@ public interface LogOpening {
     /** As a broker does it. */
     LogOpening USUAL = new LogOpening() {};
 
+    /** Is told now and then how far recovery has read the log. */
+    default void recovering(long readBytes, long allBytes) {}
+
     /** The sizes to use in place of what the settings lead to. */
     default CommitLogSettings sizes(CommitLogSettings chosen) {
         return chosen;

@@ -100,6 +100,14 @@ public final class Scrub implements Runnable {
         pace.stop();
     }
 
+    public long readBytes() {
+        return readBytes.get();
+    }
+
+    public long damagedPlaces() {
+        return damages.get();
+    }
+
     /** For an operator, one clause. */
     public String toText() {
         return "%s, %d bytes read, %d damaged places found".formatted(stage, readBytes.get(), damages.get());

@@ -123,8 +123,13 @@ public final class StoreRecovery {
     private RecoveryReport read(CommitLog log, Replay replay, long from) {
         long startedNanos = clock.nanoTime();
         long first = Math.max(from, log.startOffset());
-        RecoveryReport report =
-                log.recover(from, new RecoveryProgress(into(replay), clock, first, log.endOfFiles(), LOG::info));
+        long end = log.endOfFiles();
+        EntryVisitor reporting = (physicalOffset, sizeBytes, type, epoch, timestampMillis, payload) -> {
+            replay.read(physicalOffset, sizeBytes, type, payload);
+            boolean passesMebibyte = physicalOffset >> 20 != (physicalOffset + sizeBytes) >> 20;
+            if (passesMebibyte) logs.recovering(physicalOffset - first, end - first);
+        };
+        RecoveryReport report = log.recover(from, new RecoveryProgress(reporting, clock, first, end, LOG::info));
         long millis = (clock.nanoTime() - startedNanos) / 1_000_000;
         if (report.cutBytes() > 0) {
             LOG.warn(

@@ -1,99 +1,123 @@
 package org.larchmq.broker.administration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Arrays;
-import java.util.List;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.larchmq.broker.session.AdminCommand;
-import org.larchmq.broker.session.AdminCommand.AskSchedule;
-import org.larchmq.broker.session.AdminCommand.ChangeMessages;
-import org.larchmq.broker.session.AdminCommand.ChangeSetting;
-import org.larchmq.broker.session.AdminCommand.DecideBranch;
-import org.larchmq.broker.session.AdminCommand.DecideHalf;
-import org.larchmq.broker.session.AdminCommand.DecideKey;
-import org.larchmq.broker.session.AdminCommand.DeleteDestination;
-import org.larchmq.broker.session.AdminCommand.DeleteSubscription;
-import org.larchmq.broker.session.AdminCommand.ForgetBranch;
-import org.larchmq.broker.session.AdminCommand.KeyOwner;
-import org.larchmq.broker.session.AdminCommand.ListAll;
-import org.larchmq.broker.session.AdminCommand.ListBranches;
-import org.larchmq.broker.session.AdminCommand.ListKeys;
-import org.larchmq.broker.session.AdminCommand.ListMessages;
-import org.larchmq.broker.session.AdminCommand.ShowQueue;
-import org.larchmq.broker.session.AdminCommand.ShowSettings;
-import org.larchmq.broker.session.AdminCommand.ShowSpace;
-import org.larchmq.broker.session.AdminCommand.ShowStatus;
-import org.larchmq.broker.session.MessageFilter;
-import org.larchmq.broker.session.ScheduleRequest.Filter;
-import org.larchmq.broker.session.ScheduleRequest.ListWaiting;
-import org.larchmq.broker.session.ScheduleRequest.MessageId;
-import org.larchmq.broker.settings.Authenticator;
-import org.larchmq.broker.shard.Reply;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Counts;
+import org.larchmq.broker.session.Views.Figures;
+import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.session.Views.SettingView;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
-import org.larchmq.message.BranchId;
-import org.larchmq.message.ErrorCode;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 class AdministratorTest {
-    private static final BranchId BRANCH = new BranchId(1, new byte[] {1}, new byte[0]);
+    private final SimulatedClock clock = new SimulatedClock();
+    private final SimulatedDisk disk = new SimulatedDisk(1);
+    private final SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+    private final SimulatedClient client = broker.connect();
+    private long sequence;
 
-    private final SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
-
-    /** One of each class. */
-    static List<AdminCommand> commands() {
-        return List.of(
-                new ShowStatus(),
-                new ShowSpace(),
-                new ListAll(ListAll.What.QUEUES, -1),
-                new ListMessages("orders", "begin", MessageFilter.ALL, false),
-                new ChangeMessages("orders", "begin", 1, MessageFilter.ALL, ChangeMessages.Change.PURGE, ""),
-                new ShowQueue("orders"),
-                new DeleteDestination(false, "orders"),
-                new DeleteSubscription("", "eu"),
-                new ShowSettings("", -1),
-                new ChangeSetting("queue://orders", "ordering", "none"),
-                new AskSchedule(new ListWaiting(new Filter("", "", 0, 1), "")),
-                new ListKeys(new KeyOwner("orders", "", ""), 0),
-                new DecideKey(new KeyOwner("", "shop", "eu"), "a", false),
-                new ListBranches(),
-                new DecideBranch(BRANCH, true),
-                new DecideHalf(new MessageId(1, 1), true),
-                new ForgetBranch(BRANCH));
+    private void send(String queue, boolean persistent, long expirationMillis) {
+        byte[] message = SimulatedClient.message(7, ++sequence, new byte[1], persistent, 4, expirationMillis);
+        ByteBuffer.wrap(message).putLong(MessageLayout.TIMESTAMP, clock.currentTimeMillis());
+        client.send(client.queue(queue), message, code -> {});
+        broker.run();
     }
 
-    private Reply ask(String user, AdminCommand command) {
-        SimulatedClient client = broker.connectAs(user);
-        return broker.answer(then -> client.administer(command, then));
-    }
-
-    @Test
-    void everyClassOfCommandIsTriedHere() {
-        assertThat(commands())
-                .extracting(command -> (Object) command.getClass())
-                .containsExactlyInAnyOrder((Object[]) AdminCommand.class.getPermittedSubclasses());
+    private Figures figures() {
+        return broker.administer(Administrator::figures);
     }
 
     @ParameterizedTest
-    @MethodSource("commands")
-    void whatIsForTheOperatorIsRefusedToEverybodyElse(AdminCommand command) {
-        for (String user : Arrays.asList("", "ann", "$LOCAL")) {
-            ErrorCode code = ask(user, command).code();
-            assertThat(code == ErrorCode.AUTHORIZATION).isEqualTo(command.isForOperator());
-        }
-        assertThat(ask(Authenticator.OPERATOR, command).code()).isNotEqualTo(ErrorCode.AUTHORIZATION);
+    @ValueSource(booleans = {true, false})
+    void whatHappensToMessagesIsCounted(boolean persistent) {
+        send("orders", persistent, clock.currentTimeMillis() + 10);
+        for (int i = 0; i < 3; i++) send("orders", persistent, 0);
+        broker.advance(20);
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 10, reply -> {});
+        broker.run();
+        client.acknowledge(true, reply -> {}, new long[] {1, 1, 1});
+        client.session.giveBack(1, 2, new OnReturn(0, "no stock", ""));
+        client.session.giveBack(1, 3, OnReturn.NOTHING_SAID);
+        broker.run();
+        assertThat(broker.shard
+                        .administrator()
+                        .listings()
+                        .destination(false, "orders")
+                        .counts())
+                .isEqualTo(new Counts(4, 4, 1, 1, 1, 1, 0));
+        assertThat(figures().counts().in()).as("with the arrival in the DLQ").isEqualTo(5);
+        assertThat(figures().backlog()).isEqualTo(new Backlog(2, 0, 1, 2, 1, new Peak("queue://orders", 1), Peak.NONE));
     }
 
     @Test
-    void whatIsNotThereIsNamedInTheRefusal() {
-        String operator = Authenticator.OPERATOR;
-        assertThat(ask(operator, new DeleteDestination(true, "prices")).text()).isEqualTo("there is no topic 'prices'");
-        assertThat(ask(operator, new DeleteSubscription("shop", "eu")).text()).contains("'eu' of client id 'shop'");
-        assertThat(ask(operator, new DecideBranch(BRANCH, false)).code()).isEqualTo(ErrorCode.XA_UNKNOWN);
-        assertThat(ask(operator, new ForgetBranch(BRANCH)).code()).isEqualTo(ErrorCode.XA_UNKNOWN);
+    void whatRecoveryReadsIsNoTraffic() {
+        send("orders", true, 0);
+        Figures restarted = SimulatedBroker.on(disk.afterPowerLoss(), clock).administer(Administrator::figures);
+        assertThat(restarted.counts().in()).isZero();
+        assertThat(restarted.backlog().unsettled()).isEqualTo(1);
+    }
+
+    @Test
+    void theOldestAgeFollowsTheFirstUnsettledMessage() {
+        send("orders", true, 0);
+        broker.advance(60_000);
+        send("orders", false, 0);
+        broker.advance(5_000);
+        assertThat(figures().backlog().oldestSeconds()).isEqualTo(new Peak("queue://orders", 65));
+        broker.answer(then -> client.admin("change purge\t1\tbegin\torders", then));
+        assertThat(figures().backlog().oldestSeconds().value()).isEqualTo(5);
+    }
+
+    @Test
+    void manyDestinationsAreWalkedOnceForAllQuestionsOfSomeSeconds() {
+        for (int i = 0; i < 1_500; i++) client.queue("q" + i);
+        assertThat(figures().backlog().queues()).isEqualTo(1_500);
+        send("q1", true, 0);
+        assertThat(figures().backlog().unsettled()).isZero();
+        assertThat(figures().counts().in()).isEqualTo(1);
+        broker.advance(10_001);
+        assertThat(figures().backlog().unsettled()).isEqualTo(1);
+    }
+
+    @Test
+    void everySettingIsListedWithWhereItComesFrom() {
+        broker.administer(shard -> shard.changes().set("queue://orders.*", "ordering", "none"));
+        Administrator administrator = broker.shard.administrator();
+        assertThat(administrator.settings(false, "orders.new"))
+                .hasSameSizeAs(DestinationSettings.all())
+                .contains(
+                        new SettingView("ordering", "none", "run time queue://orders.*"),
+                        new SettingView("redelivery.maxDeliveries", "4", "all destinations"));
+        assertThat(administrator.settings(true, "orders.new")).contains(new SettingView("ordering", "key", "default"));
+        assertThat(administrator.runTimeSettings())
+                .containsExactly(new SettingView("ordering", "none", "queue://orders.*"));
+    }
+
+    @Test
+    void aQuestionThatThrowsDoesNotEndTheBroker() {
+        assertThatThrownBy(() -> broker.administer(shard -> shard.listings().destinations(null, null, "nonsense", 1)))
+                .hasMessageContaining("not the end of a page");
+        client.queue("orders");
+        assertThatThrownBy(() -> broker.administer(shard -> shard.listings().destinations(null, null, "", 1)))
+                .hasCauseInstanceOf(NullPointerException.class);
+        assertThat(figures().backlog().queues()).isEqualTo(1);
+    }
+
+    @Test
+    void aStoppingBrokerRefusesRequests() {
+        broker.shard.quiesce();
+        assertThatThrownBy(this::figures).hasMessageContaining("stopping");
     }
 }

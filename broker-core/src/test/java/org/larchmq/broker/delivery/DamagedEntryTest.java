@@ -74,7 +74,7 @@ class DamagedEntryTest {
         assertAllOthers(client.deliveries);
         SimulatedClient operator = broker.connectAs(Authenticator.OPERATOR);
         Reply listed = broker.answer(then -> operator.admin("messages begin\torders", then));
-        assertThat(listed.name().lines().skip(1)).hasSize(MESSAGES - 1);
+        assertThat(listed.name().lines()).hasSize(MESSAGES - 1);
     }
 
     /** Whether the damaged one has expired cannot be told. */

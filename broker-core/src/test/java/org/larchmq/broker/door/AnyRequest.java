@@ -1,10 +1,11 @@
 package org.larchmq.broker.door;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.larchmq.broker.session.AdminCommands;
 import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
@@ -18,10 +19,12 @@ import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 
@@ -35,17 +38,15 @@ final class AnyRequest {
         "", "", "", "", "", "", "tag = 'x'", "JMSPriority > 3", "n =", "JMS_LARCH_TAG = 'x'"
     };
     private static final String[] COMMANDS = {
-        "status",
-        "space",
-        "queues",
-        "topics",
-        "subscriptions",
-        "consumers",
-        "connections",
-        "queue %s",
+        "show figures",
+        "show space",
+        "show destinations",
+        "show subscriptions",
+        "show consumers",
+        "show connections",
         "messages begin\t%s",
-        "messages 4:1\t%s",
-        "dead begin\t%s\t\tqueue://%s",
+        "messages last\t%s",
+        "change copy\t9\tbegin\t%s\t%s",
         "change purge\t9\tbegin\t%s\t",
         "change move\t9\tbegin\t%s\t%s",
         "change redrive\t9\tbegin\tDLQ\t",
@@ -53,13 +54,10 @@ final class AnyRequest {
         "destination delete topic %s",
         "destination set queue://%s\tordering\tnone",
         "destination unset queue://%s\tordering",
-        "destination show queue://%s",
         "subscription delete %s",
         "transactions list",
         "transactions commit ID:7-%d",
         "transactions rollback ID:7-%d",
-        "schedule list \t\t\t\t",
-        "schedule cancelall \tqueue\t%s\t\t",
         "schedule cancel ID:7-%d",
         "schedule move ID:7-%d 5",
         "keys list\t\t%s",
@@ -67,6 +65,7 @@ final class AnyRequest {
         "keys deadletter\tk\t%s"
     };
 
+    private final SimulatedClient client;
     private final BrokerSession session;
     private final Random random;
     private final long nowMillis;
@@ -121,8 +120,9 @@ final class AnyRequest {
         DestinationKind.TEMPORARY_TOPIC
     };
 
-    AnyRequest(BrokerSession session, Random random, long nowMillis) {
-        this.session = session;
+    AnyRequest(SimulatedClient client, Random random, long nowMillis) {
+        this.client = client;
+        this.session = client.session;
         this.random = random;
         this.nowMillis = nowMillis;
         this.verb = random.nextBoolean() ? one(USUAL) : one(Verb.values());
@@ -276,7 +276,10 @@ final class AnyRequest {
     private void administer() {
         String command = one(COMMANDS).replace("%d", "" + random.nextInt(20));
         while (command.contains("%s")) command = command.replaceFirst("%s", one(NAMES));
-        session.administer(request(), AdminCommands.parse(command));
+        if (command.startsWith("schedule ")) session.reschedule(request(), ScheduleRequest.parse(command));
+        else
+            client.admin(
+                    command, reply -> assertThat(reply.code()).as(reply.text()).isNotEqualTo(ErrorCode.INTERNAL));
     }
 
     private Messages messages() {

@@ -54,7 +54,7 @@ class HostileSessionTest {
         String request = "nothing";
         boolean goesOn = true;
         try {
-            AnyRequest any = new AnyRequest(client.session, random, clock.currentTimeMillis());
+            AnyRequest any = new AnyRequest(client, random, clock.currentTimeMillis());
             request = any.name();
             asked.add(which + " " + request);
             any.run();

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.BranchEntry.BranchCommitted;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
+import org.larchmq.broker.session.Views.TransactionView;
 import org.larchmq.broker.state.TestState;
 import org.larchmq.message.BranchId;
 
@@ -15,8 +16,8 @@ class BranchListingTest {
 
     private final TestState test = new TestState();
 
-    private String list(long nowMillis) {
-        return BranchListing.describe(test.state, nowMillis);
+    private List<TransactionView> list(long nowMillis) {
+        return BranchListing.list(test.state, nowMillis, 10).items();
     }
 
     private void prepare(String user) {
@@ -26,26 +27,27 @@ class BranchListingTest {
     }
 
     @Test
-    void withoutBranchesItSaysSo() {
-        assertThat(list(0)).isEqualTo("no prepared transactions\n");
+    void withoutBranchesItIsEmpty() {
+        assertThat(list(0)).isEmpty();
     }
 
     @Test
     void aBranchIsALineWithItsAgeUserAndWork() {
         prepare("ann");
-        assertThat(list(65_999)).isEqualTo("5:0102:03 prepared, prepared 5 s ago by ann, sends 0, consumes 3\n");
+        assertThat(list(65_999)).containsExactly(new TransactionView("5:0102:03", "prepared", 5, "ann", 0, 3, 0));
     }
 
     @Test
     void aClockThatWasSetBackMakesNoNegativeAge() {
         prepare("");
-        assertThat(list(0)).isEqualTo("5:0102:03 prepared, prepared 0 s ago, sends 0, consumes 3\n");
+        assertThat(list(0)).extracting(TransactionView::ageSeconds).containsExactly(0L);
     }
 
     @Test
     void anAdministratorsDecisionIsShownUntilItIsForgotten() {
         prepare("");
         test.apply(new BranchCommitted(77, true, List.of()));
-        assertThat(list(60_000)).contains("5:0102:03 heuristically-committed", "consumes 0");
+        assertThat(list(60_000))
+                .containsExactly(new TransactionView("5:0102:03", "heuristically-committed", 0, "", 0, 0, 0));
     }
 }

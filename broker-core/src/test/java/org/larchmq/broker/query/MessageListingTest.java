@@ -1,110 +1,111 @@
 package org.larchmq.broker.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.larchmq.broker.settings.Authenticator;
-import org.larchmq.broker.shard.Reply;
+import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
-import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
-import org.larchmq.message.Values;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 class MessageListingTest {
     private final SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
-    private final SimulatedClient operator = broker.connectAs(Authenticator.OPERATOR);
-    private final int orders = operator.queue("orders");
+    private final SimulatedClient client = broker.connect();
+    private final int orders = client.queue("orders");
+    private final MessageListing listing = broker.shard.administrator().messages();
 
-    private Reply list(String from) {
-        return broker.answer(then -> operator.admin("messages " + from + "\torders", then));
+    /** Sends a message whose timestamp is its number. */
+    private void send(long number, boolean persistent, int priority) {
+        byte[] message = SimulatedClient.message(7, number, new byte[100], persistent, priority, 0);
+        ByteBuffer.wrap(message).putLong(MessageLayout.TIMESTAMP, number);
+        assertThat(broker.receipt(then -> client.send(orders, message, then))).isEqualTo(ErrorCode.OK);
     }
 
-    private void send(byte[] message) {
-        assertThat(broker.receipt(then -> operator.send(orders, message, then))).isEqualTo(ErrorCode.OK);
+    private Page<StoredView> page(String from, long sinceMillis, int limit) {
+        return listing.page(new MessageListing.Search("orders", MessageFilter.ALL, sinceMillis, 10), from, limit);
     }
 
-    private static byte[] message(int bodyType, ByteWriter properties, byte[] body) {
-        ByteWriter out = new ByteWriter(256);
-        out.putByte(MessageLayout.CURRENT_VERSION).putByte(bodyType);
-        out.putByte(MessageLayout.FLAG_PERSISTENT).putByte(4);
-        out.putLong(1_000).putLong(0).putLong(0).putLong(7).putLong(1);
-        out.putInt(0).putInt(1).putInt(properties.size()).putInt(body.length);
-        return out.putByte(0).putBytes(properties.toByteArray()).putBytes(body).toByteArray();
+    private List<Long> numbers(String from, long sinceMillis, int limit) {
+        List<Long> numbers = new ArrayList<>();
+        for (String next = from; !next.isEmpty(); ) {
+            Page<StoredView> page = page(next, sinceMillis, limit);
+            page.items().forEach(message -> numbers.add(MessageLayout.sequence(message.encoded(), 0)));
+            next = page.next();
+        }
+        return numbers;
     }
 
-    private static ByteWriter noProperties() {
-        return new ByteWriter(2).putShort(0);
+    @Test
+    void messagesAreListedInTheOrderOfDeliveryAndTakenByNobody() {
+        for (int i = 1; i <= 250; i++) send(i, i % 2 == 0, i % 3);
+        List<Long> listed = numbers(MessageListing.FIRST, 0, 7);
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 1000, reply -> {});
+        broker.run();
+        assertThat(listed).hasSize(250).startsWith(2L, 5L).endsWith(249L);
+        assertThat(client.deliveries).hasSize(250).noneMatch(SimulatedClient.Delivery::redelivered);
+    }
+
+    @Test
+    void aListBeginsAtATimeInEveryPriority() {
+        for (int i = 1; i <= 100; i++) send(i, i % 2 == 0, i % 3);
+        assertThat(numbers(MessageListing.FIRST, 95, 2)).containsExactly(95L, 98L, 97L, 100L, 96L, 99L);
+        assertThat(numbers(MessageListing.FIRST, 101, 2)).isEmpty();
+    }
+
+    @Test
+    void theLastPageIsFullDespiteSettledMessagesInIt() {
+        for (int i = 1; i <= 100; i++) send(i, true, 4);
+        broker.answer(then -> client.admin("change purge\t1\t4L98\torders", then));
+        assertThat(numbers(MessageListing.LAST, 0, 3)).containsExactly(97L, 98L, 100L);
+    }
+
+    @Test
+    void aPlaceNamesOneMessageAndNoOtherWhenThatIsGone() {
+        for (int i = 1; i <= 9; i++) send(i, i % 2 == 0, i % 3);
+        for (StoredView message : page(MessageListing.FIRST, 0, 9).items()) {
+            assertThat(page(message.place(), 0, 9).items()).containsExactly(message);
+            broker.answer(then -> client.admin("change purge\t9\t" + message.place() + "\torders", then));
+            assertThat(page(message.place(), 0, 9).items()).isEmpty();
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"9-0-0", "0-0-0", "4-9223372036854775807-9223372036854775807", "4-0-9223372036854775807"})
-    void aPageBeginsWhereverItIsAskedTo(String from) {
-        for (int priority = 0; priority < 10; priority++) {
-            send(SimulatedClient.message(7, priority, new byte[1], priority % 2 == 0, priority, 0));
-        }
-        assertThat(list(from).code()).isEqualTo(ErrorCode.OK);
-        assertThat(list("begin").name().lines().skip(1)).hasSize(10);
+    @ValueSource(strings = {"x", "4-1", "10-0-0", "4--1-0", "4-1-99999999999999999999"})
+    void whatIsNoPositionIsRefused(String from) {
+        assertThatThrownBy(() -> page(from, 0, 1)).hasMessageContaining("an id of the page before");
     }
 
     @Test
-    void aTextIsShownAndCutWhereACharacterEnds() {
-        String text = "x" + "ä".repeat(60);
-        send(message(MessageLayout.BODY_TEXT, noProperties(), text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
-        assertThat(list("begin").name()).contains("body=text x" + "ä".repeat(29) + "...\n");
+    void aPositionPastTheEndFindsNothing() {
+        send(1, true, 4);
+        send(2, false, 4);
+        assertThat(numbers("4-9223372036854775807-9223372036854775807", 0, 1)).isEmpty();
     }
 
     @Test
-    void bytesAreShownWithDotsForWhatIsNoLetter() {
-        send(message(MessageLayout.BODY_BYTES, noProperties(), new byte[] {'a', 0, '\n', 'b', -1}));
-        assertThat(list("begin").name()).contains("body=bytes a..b.\n");
-    }
-
-    @Test
-    void manyAndLongPropertiesAreCut() {
-        ByteWriter properties = new ByteWriter(4096).putShort(30);
-        for (int i = 0; i < 30; i++) Values.write(properties.putShortString("name" + i), "v".repeat(100));
-        send(message(MessageLayout.BODY_NONE, properties, new byte[0]));
-        String line = list("begin").name().lines().skip(1).findFirst().orElseThrow();
-        assertThat(line).contains("properties=name0=" + "v".repeat(60) + "..., name1=", "body=none");
-        assertThat(line.length()).isLessThan(800);
-    }
-
-    @Test
-    void malformedPropertiesAreSaidToBeSo() {
-        send(message(MessageLayout.BODY_NONE, new ByteWriter(8).putShort(3).putShort(60_000), new byte[0]));
-        assertThat(list("begin").name()).contains("properties=(malformed)");
-    }
-
-    @Test
-    void whatIsSettledBetweenTwoPagesIsNotShown() {
-        for (int i = 0; i < 150; i++) send(SimulatedClient.message(7, i, new byte[1], true, 4, 0));
-        String next = list("begin").name().lines().findFirst().orElseThrow().substring("next=".length());
-        operator.consume(1, org.larchmq.message.DestinationKind.QUEUE, "orders", "", 150, reply -> {});
+    void aLargeBodyIsReadPartByPart() {
+        byte[] body = new byte[100_000];
+        new Random(1).nextBytes(body);
+        client.sendLarge(0, orders, SimulatedClient.message(7, 1, body, true, 4, 0), code -> {});
         broker.run();
-        operator.acknowledge(true, reply -> {}, new long[] {1, 1, 149});
-        broker.run();
-        assertThat(list(next).name().lines().skip(1)).hasSize(1);
-    }
-
-    @Test
-    void aPropertyOfBytesIsShownBySize() {
-        ByteWriter properties = new ByteWriter(32).putShort(1).putShortString("key");
-        Values.write(properties, new byte[9]);
-        send(message(MessageLayout.BODY_NONE, properties, new byte[0]));
-        assertThat(list("begin").name()).contains("properties=key=9 bytes\t").contains("body=none\n");
-    }
-
-    @Test
-    void aLargeMessageIsShownWithItsWholeSizeAndWithoutItsBody() {
-        byte[] message = SimulatedClient.message(7, 1, new byte[100_000], true, 4, 0);
-        operator.sendLarge(0, orders, message, code -> {});
-        broker.run();
-        assertThat(list("begin").name()).contains("body=large bytes\n").containsPattern("bytes=100\\d{3}\t");
+        assertThat(page("4L0", 0, 1).items().get(0).bodyBytes()).isEqualTo(body.length);
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+        for (int part = 0; part < 100; part++)
+            listing.bodyPart("orders", "4L0", part).ifPresent(read::writeBytes);
+        assertThat(read.toByteArray()).isEqualTo(body);
     }
 }

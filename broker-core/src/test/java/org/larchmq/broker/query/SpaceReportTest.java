@@ -3,9 +3,9 @@ package org.larchmq.broker.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -15,8 +15,14 @@ class SpaceReportTest {
     private final SimulatedClient client = broker.connect();
     private final int orders = client.queue("orders");
 
-    private Reply space() {
-        return broker.answer(then -> client.admin("space", then));
+    private SpaceUsage space() {
+        return broker.administer(shard -> shard.space().usage());
+    }
+
+    @Test
+    void oneCountServesAllWhoAskMeanwhile() {
+        SpaceReport report = broker.shard.administrator().space();
+        assertThat(report.usage()).isSameAs(report.usage());
     }
 
     private void send(long sequence) {
@@ -28,17 +34,17 @@ class SpaceReportTest {
     @Test
     void aCountHoldsForASecondAndIsMadeAnewAfterIt() {
         send(1);
-        assertThat(space().name()).contains("messages=1");
+        assertThat(space().holders().get(0).messages()).isEqualTo(1);
         send(2);
         broker.advance(999);
-        assertThat(space().name()).contains("messages=1");
+        assertThat(space().holders().get(0).messages()).isEqualTo(1);
         broker.advance(1);
-        assertThat(space().name()).contains("messages=2");
+        assertThat(space().holders().get(0).messages()).isEqualTo(2);
     }
 
     @Test
     void anEmptyBrokerKeepsNothing() {
-        assertThat(space().name()).isEqualTo("unsettledBytes=0\n");
+        assertThat(space()).isEqualTo(new SpaceUsage(0, java.util.List.of()));
     }
 
     @Test
@@ -50,11 +56,7 @@ class SpaceReportTest {
             }
         }
         broker.run();
-        assertThat(space().name().lines().skip(1))
-                .hasSize(20)
-                .first()
-                .asString()
-                .contains("'q29'", "messages=30");
+        assertThat(space().holders()).hasSize(20).first().asString().contains("'q29'", "messages=30");
     }
 
     @Test
@@ -64,6 +66,6 @@ class SpaceReportTest {
         broker.run();
         client.acknowledge(true, reply -> {}, new long[] {1, 1, 1});
         broker.run();
-        assertThat(space().name()).isEqualTo("unsettledBytes=0\n");
+        assertThat(space()).isEqualTo(new SpaceUsage(0, java.util.List.of()));
     }
 }

@@ -2,9 +2,7 @@ package org.larchmq.broker.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
@@ -12,6 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -157,15 +156,8 @@ class ScheduleHistoryTest {
     }
 
     private void assertListed() {
-        List<String> lines = new ArrayList<>();
-        for (String next = ""; ; ) {
-            String page = ask("list " + next + "\t\t\t\t").name();
-            page.lines().skip(1).forEach(lines::add);
-            next = page.substring("next=".length(), page.indexOf('\n'));
-            if (next.isEmpty()) break;
-        }
-        assertThat(lines)
-                .extracting(line -> line.substring(0, line.indexOf("\tkind")))
+        assertThat(broker.scheduled(new ScheduleRequest.Filter("", "", Long.MIN_VALUE, Long.MAX_VALUE)))
+                .extracting(view -> "id=" + view.id() + "\tdue=" + view.due().toEpochMilli())
                 .as(story + " listed")
                 .isEqualTo(messages.values().stream()
                         .filter(message -> message.state == State.WAITING)

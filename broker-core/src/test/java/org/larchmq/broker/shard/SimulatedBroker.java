@@ -4,13 +4,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
+import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.ScheduledView;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.upkeep.LogOpening;
@@ -70,17 +76,7 @@ public final class SimulatedBroker {
         loop = new SimulatedLoop(clock);
         Flusher flusher = flushBeside ? Flusher.beside(loop::execute, loop) : Flusher.inline();
         Executor preparing = prepareBeside ? loop::execute : Runnable::run;
-        Host host = new Host() {
-            @Override
-            public void failed(RuntimeException cause) {
-                failure = cause;
-            }
-
-            @Override
-            public String status() {
-                return "simulated";
-            }
-        };
+        Host host = cause -> failure = cause;
         runtime = new ShardRuntime(
                 settings, new Surroundings(disk, clock, loop, flusher, preparing, loop::execute), host, logs);
         shard = runtime.shard();
@@ -172,6 +168,26 @@ public final class SimulatedBroker {
     /** Asks for one thing, and returns the answer to it. @param request is given who takes the answer */
     public Reply answer(Consumer<Consumer<Reply>> request) {
         return only(request);
+    }
+
+    /** Has the administrator do something, and returns the result. */
+    public <T> T administer(Function<Administrator, CompletableFuture<T>> request) {
+        CompletableFuture<T> result = shard.administrator().submit(request);
+        run();
+        if (!result.isDone()) throw new AssertionError("the administrator has not answered");
+        return result.join();
+    }
+
+    /** All pages of the list of delayed messages. */
+    public List<ScheduledView> scheduled(ScheduleRequest.Filter filter) {
+        List<ScheduledView> all = new ArrayList<>();
+        String next = "";
+        do {
+            Page<ScheduledView> page = shard.administrator().schedule(filter, next, 300);
+            all.addAll(page.items());
+            next = page.next();
+        } while (!next.isEmpty());
+        return all;
     }
 
     /** Sends one message, and returns what became of it. @param send is given who takes the receipt */

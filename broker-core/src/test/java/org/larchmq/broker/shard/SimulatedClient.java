@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.larchmq.broker.door.OpenSession;
-import org.larchmq.broker.session.AdminCommand;
-import org.larchmq.broker.session.AdminCommands;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerDoor;
@@ -26,6 +24,7 @@ import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.Messages;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.BranchId;
@@ -434,19 +433,21 @@ public final class SimulatedClient implements SessionOutput {
 
     // ---- the rest
 
+    /** Cancels or moves delayed messages as this client; everything else is a line of {@link OperatorScript}. */
     public void admin(String text, Consumer<Reply> then) {
-        AdminCommand command;
-        try {
-            command = AdminCommands.parse(text);
-        } catch (ProtocolException e) {
-            then.accept(new Reply(new Answer.Refused(e.code(), e.getMessage())));
+        int requestId = request(then);
+        if (!text.startsWith("schedule ")) {
+            OperatorScript.run(shard.administrator(), text, answer -> answered(requestId, answer));
             return;
         }
-        administer(command, then);
-    }
-
-    public void administer(AdminCommand command, Consumer<Reply> then) {
-        session.administer(request(then), command);
+        ScheduleRequest request;
+        try {
+            request = ScheduleRequest.parse(text);
+        } catch (ProtocolException e) {
+            answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
+            return;
+        }
+        session.reschedule(requestId, request);
     }
 
     /** Ends the session in order; the client still takes the answer. */

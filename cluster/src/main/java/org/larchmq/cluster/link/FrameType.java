@@ -12,6 +12,8 @@ package org.larchmq.cluster.link;
  * | 5 ASK     | a question, a text: whoever asks needs no card                                                    |
  * | 6 ANSWER  | a text                                                                                            |
  * | 7 VITALS  | see {@link Vitals}                                                                                |
+ * | 8 CALL    | number 8, bytes: see {@link Relay}                                                                |
+ * | 9 RESULT  | the number of the call 8, bytes                                                                   |
  * </pre>
  */
 enum FrameType {
@@ -22,7 +24,9 @@ enum FrameType {
     REFUSED,
     ASK,
     ANSWER,
-    VITALS;
+    VITALS,
+    CALL,
+    RESULT;
 
     private static final FrameType[] ALL = values();
 

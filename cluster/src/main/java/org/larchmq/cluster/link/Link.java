@@ -106,7 +106,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         if (context.channel().isWritable()) send(FrameType.MESSAGE, MessageCodec.encode(envelope));
     }
 
-    private void send(FrameType type, ByteBuffer body) {
+    void send(FrameType type, ByteBuffer body) {
         if (isOver) return;
         if (context.channel().bytesBeforeWritable() > MOST_UNREAD_BYTES) {
             close();
@@ -172,6 +172,8 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
             Refusal refusal = Refusal.decode(in);
             if (dialed != null || card != null) links.run(() -> links.exchange().refused(name(), refusal));
             close();
+        } else if (type == FrameType.CALL || type == FrameType.RESULT) {
+            links.relay().received(this, type, in);
         } else if (type == FrameType.ASK) {
             if (!context.channel().isWritable()) throw new BadMessage("it asks and reads no answers", null);
             ByteWriter out = new ByteWriter(256);

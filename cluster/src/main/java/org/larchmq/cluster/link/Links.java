@@ -48,6 +48,7 @@ public final class Links implements Outbox {
 
     private final EventLoop loop;
     private final Exchange exchange;
+    private final Relay relay;
     private final Consumer<Throwable> failures;
     private final List<Link> links = new ArrayList<>(); // the newest last
     private final List<Link> unflushed = new ArrayList<>();
@@ -72,6 +73,11 @@ public final class Links implements Outbox {
         this.loop = loop;
         this.exchange = exchange;
         this.failures = failures;
+        this.relay = new Relay(this, loop);
+    }
+
+    public Relay relay() {
+        return relay;
     }
 
     Exchange exchange() {
@@ -202,6 +208,7 @@ public final class Links implements Outbox {
     }
 
     void closed(Link link) {
+        relay.closed(link);
         links.remove(link);
         Card card = link.card();
         if (card != null && !closed && to(card.replica()) == null) run(() -> exchange.lost(card));
@@ -226,7 +233,7 @@ public final class Links implements Outbox {
         unflushed.clear();
     }
 
-    private Link to(ReplicaId replica) {
+    Link to(ReplicaId replica) {
         for (int i = links.size() - 1; i >= 0; i--) {
             Card card = links.get(i).card();
             if (card != null && card.replica().equals(replica)) return links.get(i);

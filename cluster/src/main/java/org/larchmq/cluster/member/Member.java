@@ -15,6 +15,7 @@ import org.larchmq.cluster.link.Exchange;
 import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Refusal;
+import org.larchmq.cluster.link.Relay;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.Envelope;
@@ -244,6 +245,10 @@ public final class Member implements Exchange, Life.Listener {
     /** How the cluster stands, as far as this broker knows. On the shard's loop. */
     public Standing standing() {
         return Standing.of(cluster.name(), life, self, toldShard != null, links);
+    }
+
+    public Relay relay() {
+        return links.relay();
     }
 
     @Override

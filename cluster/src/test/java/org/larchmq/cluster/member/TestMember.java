@@ -299,9 +299,4 @@ final class TestMember implements Front, AutoCloseable {
     public void failed(RuntimeException cause) {
         removed.completeExceptionally(cause);
     }
-
-    @Override
-    public String status() {
-        return "";
-    }
 }

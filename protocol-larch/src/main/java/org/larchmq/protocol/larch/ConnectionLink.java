@@ -57,6 +57,7 @@ final class ConnectionLink implements SessionOutput {
     private LargeDelivery large;
     private final FrameBuffer out;
     private boolean isTouched;
+    private Consumer<ErrorCode> refusalCounter = code -> {};
     private int openFrame = -1;
     private int openConsumer;
     private long openNextSequence;
@@ -85,6 +86,10 @@ final class ConnectionLink implements SessionOutput {
         this.touched = touched;
         this.freeAgain = freeAgain;
         this.out = new FrameBuffer(channel.alloc());
+    }
+
+    void onRefusal(Consumer<ErrorCode> counter) {
+        refusalCounter = counter;
     }
 
     @Override
@@ -272,6 +277,7 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public void refused(long sendSequence, ErrorCode code, String why) {
+        refusalCounter.accept(code);
         int mark = begin(FrameType.SEND_FAILED);
         out.putLong(sendSequence);
         out.endWithError(mark, code, why);
@@ -293,6 +299,7 @@ final class ConnectionLink implements SessionOutput {
             reply(requestId, ErrorCode.OK, "", 0, "");
             return;
         }
+        if (answer instanceof Answer.Refused refused) refusalCounter.accept(refused.code());
         Frames.Reply reply = AnswerFrames.of(requestId, answer);
         reply(requestId, reply.code(), reply.text(), reply.value(), reply.name());
     }

@@ -44,6 +44,7 @@ public final class Endpoint implements AutoCloseable {
     private final Map<Reconnecting, ConnectionHandler> connectionIds = new ConcurrentHashMap<>();
     private final ConnectionMemory memory;
     private final Turns turns;
+    private final Tallies tallies = new Tallies();
     private final int maxConnections;
     private final boolean limitedByOpenFiles;
     private final List<Listener> listeners;
@@ -236,6 +237,14 @@ public final class Endpoint implements AutoCloseable {
     /** Bytes that wait until clients read them, all connections together. */
     public long outputBytes() {
         return memory.outputBytes();
+    }
+
+    public Tallies tallies() {
+        return tallies;
+    }
+
+    public int maxConnections() {
+        return maxConnections;
     }
 
     /** Connections that are open. */

@@ -2,6 +2,7 @@ package org.larchmq.protocol.larch;
 
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Login;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
@@ -71,8 +72,11 @@ final class Handshake {
         ClientIdentity identity = connection.identity();
         Login login = new Login(caller, hello.clientId(), identity.owner(), connection.toString());
         ConnectionLink link = connection.newLink(door);
+        link.onRefusal(endpoint.tallies()::refused);
+        BrokerSession session = door.open(login, link);
+        session.client().product(hello.product());
         int compressions = endpoint.settings().compression();
-        connection.shardSide().open(link, new LarchSession(door.open(login, link), identity, compressions), door);
+        connection.shardSide().open(link, new LarchSession(session, identity, compressions), door);
         connection.welcome(new Frames.Welcome(
                 Protocol.VERSION,
                 endpoint.about().brokerId(),

@@ -1,9 +1,8 @@
 package org.larchmq.protocol.larch;
 
 import java.nio.ByteBuffer;
-import org.larchmq.broker.session.AdminCommand;
-import org.larchmq.broker.session.AdminCommands;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -76,13 +75,13 @@ final class Requests {
         int requestId = in.getInt();
         String text = in.getShortString();
         in.end();
-        AdminCommand command;
+        ScheduleRequest request;
         try {
-            command = AdminCommands.parse(text);
+            request = ScheduleRequest.parse(text);
         } catch (ProtocolException e) {
             session.broker().client().output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
             return;
         }
-        session.broker().administer(requestId, command);
+        session.broker().reschedule(requestId, request);
     }
 }

@@ -168,17 +168,11 @@ final class HostileFrames {
 
     private String command() {
         String[] commands = {
-            "queues",
-            "topics",
-            "subscriptions",
-            "consumers",
-            "connections",
-            "queues 3",
-            "consumers 4294967297",
-            "destination delete queue a",
-            "subscription delete b",
-            "transactions list",
-            "transactions commit " + branch(),
+            "status",
+            "schedule cancel ID:7-1 ID:7-2",
+            "schedule move ID:7-1 1",
+            "schedule move ID:7-1 soon",
+            "schedule cancel " + branch(),
             ""
         };
         return commands[random.nextInt(commands.length)];

@@ -1,14 +1,12 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -27,26 +25,15 @@ final class ClusterNodesCommand implements Callable<Integer> {
     @Mixin
     private ClusterTarget target;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "text",
-            description = "text or json; ${DEFAULT-VALUE} if not given.")
-    private Listing.Format format;
+    @Mixin
+    private Output output;
 
     @Override
     public Integer call() throws IOException {
         ClusterReport report = target.report();
-        PrintWriter out = spec.commandLine().getOut();
-        if (format == Listing.Format.json) {
-            out.println(report.brokersAsJson(""));
-        } else {
-            new Listing(out, format)
-                    .show(report.brokers().stream()
-                            .map(ClusterNodesCommand::row)
-                            .toList());
-        }
-        out.flush();
+        String table = Tables.table(
+                report.brokers().stream().map(ClusterNodesCommand::row).toList());
+        output.print(spec.commandLine().getOut(), table, report.brokersAsJson("") + "\n");
         return ExitCodes.OK;
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.larchmq.server.json.Json;
 
 /**
  * How a cluster is, for a person or for a program.
@@ -165,13 +166,13 @@ record ClusterReport(Map<String, String> cluster, List<Map<String, String>> brok
 
     private static String json(Map<String, String> row) {
         return row.entrySet().stream()
-                .map(field -> Listing.quoted(field.getKey()) + ": " + json(field.getKey(), field.getValue()))
+                .map(field -> Json.text(field.getKey()) + ": " + json(field.getKey(), field.getValue()))
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
     /** An id of digits only is still a text. */
     private static String json(String name, String value) {
         boolean isPlain = value.matches("-?\\d{1,18}|true|false") && !name.equals("id") && !name.equals("cluster");
-        return isPlain ? value : Listing.quoted(value);
+        return isPlain ? value : Json.text(value);
     }
 }

@@ -5,7 +5,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code larchmq cluster status}: asks one broker, and the leader that it names. */
@@ -23,18 +22,13 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Mixin
     private ClusterTarget target;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "text",
-            description = "text or json; ${DEFAULT-VALUE} if not given.")
-    private Listing.Format format;
+    @Mixin
+    private Output output;
 
     @Override
     public Integer call() throws IOException {
         ClusterReport report = target.report();
-        spec.commandLine().getOut().print(format == Listing.Format.json ? report.json() : report.text());
-        spec.commandLine().getOut().flush();
+        output.print(spec.commandLine().getOut(), report.text(), report.json());
         return report.isServing() ? ExitCodes.OK : ExitCodes.FAILED;
     }
 }

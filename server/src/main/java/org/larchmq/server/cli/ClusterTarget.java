@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.member.Directory;
+import org.larchmq.server.monitor.ClusterView;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
 import picocli.CommandLine.ArgGroup;
@@ -158,7 +159,7 @@ final class ClusterTarget {
     }
 
     private ClusterReport status(String address) throws IOException {
-        List<Map<String, String>> rows = Listing.rowsOf(ask(address, "status"));
+        List<Map<String, String>> rows = ClusterView.rows(ask(address, "status"));
         if (rows.isEmpty()) throw new IOException("the broker at " + address + " does not know its cluster");
         return new ClusterReport(rows.get(0), List.copyOf(rows.subList(1, rows.size())));
     }
@@ -183,7 +184,7 @@ final class ClusterTarget {
      * @throws CommandException when it is refused
      */
     String command(String address, String command) throws IOException {
-        Map<String, String> reply = Listing.rowsOf(ask(address, command)).stream()
+        Map<String, String> reply = ClusterView.rows(ask(address, command)).stream()
                 .findFirst()
                 .orElse(Map.of("refused", "the broker at " + address + " has another version"));
         if (reply.containsKey("refused")) throw new CommandException(ExitCodes.FAILED, reply.get("refused"));

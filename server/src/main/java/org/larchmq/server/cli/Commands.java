@@ -1,6 +1,7 @@
 package org.larchmq.server.cli;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 
@@ -13,12 +14,30 @@ final class Commands {
     private static final List<String> NAMES = List.of(
             "start",
             "stop",
+            "console",
+            "overview",
             "status",
-            "cluster",
-            "transactions",
+            "check",
+            "top",
+            "history",
             "destination",
+            "message",
+            "job",
+            "subscription",
+            "consumer",
+            "connection",
             "schedule",
+            "transactions",
             "keys",
+            "send",
+            "receive",
+            "cluster",
+            "context",
+            "whoami",
+            "audit",
+            "settings",
+            "reload",
+            "logs",
             "config",
             "user",
             "role",
@@ -28,14 +47,22 @@ final class Commands {
             "repair",
             "quickstart",
             "share-classes",
-            "queue",
-            "topic",
-            "subscription",
-            "consumer",
-            "connection",
-            "dead",
+            "completion",
             "perf",
             "rig");
+
+    /** The groups of operations; their commands are made from the list of operations. */
+    private static final Map<String, String> GROUPS = Map.of(
+            "destination", "List, create, configure, pause, purge and delete queues and topics.",
+            "message", "Browse, send, move, copy, delete and redrive messages.",
+            "job", "Follow and cancel long changes of messages.",
+            "subscription", "List subscriptions with their lag, and delete durable ones.",
+            "consumer", "List consumers.",
+            "connection", "List and close connections.",
+            "schedule", "List, cancel and move delayed messages.",
+            "transactions", "List and decide prepared transactions and half messages.",
+            "keys", "List and release the keys of ordered messages.",
+            "logs", "Change what the broker logs.");
 
     private Commands() {}
 
@@ -43,19 +70,18 @@ final class Commands {
     static void addTo(CommandLine root, String... arguments) {
         boolean isNamed = arguments.length > 0 && NAMES.contains(arguments[0]);
         List<String> needed = isNamed ? List.of(arguments[0]) : NAMES;
-        for (String name : needed) create(name).ifPresent(command -> root.addSubcommand(name, command));
+        for (String name : needed) create(name, arguments).ifPresent(command -> root.addSubcommand(name, command));
     }
 
-    private static Optional<Object> create(String name) {
+    private static Optional<Object> create(String name, String... arguments) {
         return switch (name) {
             case "start" -> Optional.of(new StartCommand());
             case "stop" -> Optional.of(new StopCommand());
-            case "status" -> Optional.of(new StatusCommand());
+            case "top" -> Optional.of(new TopCommand());
             case "cluster" -> Optional.of(cluster());
-            case "transactions" -> Optional.of(new TransactionsCommand());
-            case "destination" -> Optional.of(new DestinationCommand());
-            case "schedule" -> Optional.of(new ScheduleCommand());
-            case "keys" -> Optional.of(new KeysCommand());
+            case "send" -> Optional.of(new ClientCommands.Send());
+            case "receive" -> Optional.of(new ClientCommands.Receive());
+            case "context" -> Optional.of(new ContextCommand());
             case "config" -> Optional.of(new ConfigCommand());
             case "user" -> Optional.of(new UserCommand());
             case "role" -> Optional.of(new RoleCommand());
@@ -67,19 +93,10 @@ final class Commands {
             case "repair" -> Optional.of(new RepairCommand());
             case "quickstart" -> Optional.of(new QuickstartCommand());
             case "share-classes" -> Optional.of(new ShareClassesCommand());
-            case "queue" -> Optional.of(queue());
-            case "topic" ->
-                Optional.of(GroupCommand.of(name, "List and delete topics.")
-                        .addSubcommand("delete", new DeleteCommand(name)));
-            case "subscription" ->
-                Optional.of(GroupCommand.of(name, "List subscriptions, delete durable ones.")
-                        .addSubcommand("delete", new DeleteSubscriptionCommand()));
-            case "consumer" -> Optional.of(GroupCommand.of(name, "List consumers."));
-            case "connection" -> Optional.of(GroupCommand.of(name, "List connections."));
-            case "dead" -> Optional.of(dead());
+            case "completion" -> Optional.of(new CompletionCommand());
             case "perf" -> ofBench("org.larchmq.bench.perf.PerfCommand");
             case "rig" -> ofBench("org.larchmq.bench.rig.AllRigs");
-            default -> throw new AssertionError("no command is called " + name);
+            default -> Optional.of(OperationCommand.named(name, GROUPS.get(name), arguments));
         };
     }
 
@@ -95,21 +112,6 @@ final class Commands {
                 .addSubcommand("upgrade", new ClusterCommands.Upgrade())
                 .addSubcommand("backup", new ClusterBackupCommand())
                 .addSubcommand("recover", new ClusterRecoverCommand());
-    }
-
-    private static CommandLine queue() {
-        return GroupCommand.of("queue", "List and delete queues; look at their messages, move and delete those.")
-                .addSubcommand("stat", new QueueStatCommand())
-                .addSubcommand("peek", new PeekCommand.Queue())
-                .addSubcommand("purge", new ChangeCommands.Purge())
-                .addSubcommand("move", new ChangeCommands.Move())
-                .addSubcommand("delete", new DeleteCommand("queue"));
-    }
-
-    private static CommandLine dead() {
-        return GroupCommand.empty("dead", "List dead letters, and bring them back to where they came from.")
-                .addSubcommand("list", new PeekCommand.Dead())
-                .addSubcommand("redrive", new ChangeCommands.Redrive());
     }
 
     /** Empty in a server without the bench module, which calls such a command unknown. */

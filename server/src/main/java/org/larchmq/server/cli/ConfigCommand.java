@@ -40,6 +40,8 @@ final class ConfigCommand implements Callable<Integer> {
     private static void print(Configuration configuration, PrintWriter out) {
         configuration.brokerSettings(Path.of(""), Authenticator.anonymousOnly()); // checks the ranges
 
+        configuration.admin();
+
         for (Value value : configuration.values()) {
             out.printf("%-33s %-12s %s%n", value.key().name(), value.text(), value.origin());
         }

@@ -1,6 +1,6 @@
 package org.larchmq.server.cli;
 
-import org.larchmq.message.ErrorCode;
+import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.process.BrokerProcess;
 
 /** Exit codes of every command; documented in docs/configuration.md. */
@@ -19,11 +19,8 @@ public final class ExitCodes {
     /** The data directory holds damage (verify). */
     public static final int DAMAGED = 4;
 
-    /** The delivery time of a message had come (schedule). */
-    public static final int ALREADY_DUE = 5;
-
-    /** The broker does not know a message (schedule). */
-    public static final int UNKNOWN_MESSAGE = 6;
+    /** What was named is not in a state for this; for example, the delivery time of a message has come. */
+    public static final int CONFLICT = 5;
 
     /** The broker has no such queue, topic, subscription or transaction. */
     public static final int NOT_FOUND = 7;
@@ -43,11 +40,13 @@ public final class ExitCodes {
     private ExitCodes() {}
 
     /** The exit code when the broker has refused a command. */
-    static int of(ErrorCode refusal) {
+    static int of(AdminError refusal) {
         return switch (refusal) {
-            case INVALID_DESTINATION, SUBSCRIPTION_UNKNOWN, XA_UNKNOWN -> NOT_FOUND;
-            case AUTHENTICATION, AUTHORIZATION -> NOT_PERMITTED;
-            case DESTINATION_IN_USE, SUBSCRIPTION_IN_USE -> IN_USE;
+            case BAD_REQUEST -> USAGE;
+            case NOT_FOUND -> NOT_FOUND;
+            case UNAUTHENTICATED, FORBIDDEN -> NOT_PERMITTED;
+            case IN_USE -> IN_USE;
+            case CONFLICT -> CONFLICT;
             default -> FAILED;
         };
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code larchmq queue}, {@code topic}, {@code subscription}, {@code consumer}, {@code connection} and {@code dead}. */
+/** A command that only has others below it. */
 @Command(mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
 class GroupCommand implements Runnable {
     @Spec
@@ -17,11 +17,6 @@ class GroupCommand implements Runnable {
         throw new ParameterException(
                 spec.commandLine(),
                 "one of " + String.join(", ", spec.subcommands().keySet()) + " is missing");
-    }
-
-    /** A group whose first command lists what there is. */
-    static CommandLine of(String name, String description) {
-        return empty(name, description).addSubcommand("list", new ListCommand(name + "s"));
     }
 
     static CommandLine empty(String name, String description) {

@@ -1,12 +1,13 @@
 package org.larchmq.server.cli;
 
 import java.io.PrintWriter;
+import java.net.ConnectException;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import org.larchmq.broker.settings.EditDistance;
-import org.larchmq.message.ProtocolException;
 import org.larchmq.server.config.ConfigException;
+import org.larchmq.server.monitor.AdminException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -36,6 +37,7 @@ public final class LarchCommand implements Runnable {
         LarchCommand root = new LarchCommand();
         CommandLine commandLine = new CommandLine(root);
         Commands.addTo(commandLine, arguments);
+        commandLine.setExpandAtFiles(false); // a name or a text may begin with @
         commandLine.setParameterExceptionHandler(LarchCommand::wrongArguments);
         commandLine.setExecutionExceptionHandler(root::failed);
         return commandLine;
@@ -54,8 +56,14 @@ public final class LarchCommand implements Runnable {
         PrintWriter err = command.getErr();
         Optional<String> unknown = isAboutAWord(e) ? Optional.empty() : unknownOption(command, arguments);
         String mistake = e instanceof CommandLine.MaxValuesExceededException
-                ? "one of --data and --port is to be given, and once"
+                ? "one of --data and --seed is to be given, and once"
                 : firstLine(e.getMessage());
+        if (isAboutAWord(e) && !command.getSubcommands().isEmpty()) {
+            mistake = "there is no command '"
+                    + ((CommandLine.UnmatchedArgumentException) e)
+                            .getUnmatched()
+                            .get(0) + "'";
+        }
         err.println("larchmq: "
                 + unknown.map(name -> "unknown option '" + name + "'").orElse(mistake));
         Optional<String> meant = unknown.isPresent()
@@ -104,7 +112,8 @@ public final class LarchCommand implements Runnable {
         err.println("larchmq: " + (expected ? e.getMessage() : "unexpected " + e + "; --debug shows where"));
         if (debug) e.printStackTrace(err);
         if (e instanceof CommandException known) return known.exitCode();
-        if (e.getCause() instanceof ProtocolException refused) return ExitCodes.of(refused.code());
+        if (e instanceof AdminException refused) return ExitCodes.of(refused.error());
+        if (e instanceof ConnectException) return ExitCodes.NOT_RUNNING;
         return e instanceof ConfigException ? ExitCodes.USAGE : ExitCodes.FAILED;
     }
 

@@ -6,6 +6,7 @@ import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.config.Configuration;
+import org.larchmq.server.process.Administration;
 import org.larchmq.server.process.BrokerProcess;
 import org.larchmq.server.security.LocalSecret;
 import org.larchmq.server.security.Security;
@@ -45,8 +46,10 @@ final class StartCommand implements Callable<Integer> {
                 new Security(configuration.security(data.directory()), secret, member.isPresent())) {
             BrokerSettings broker = configuration.brokerSettings(data.directory(), authenticator);
             StartReport.log(configuration, broker, configuration.usersFile(data.directory()));
+            var administration =
+                    new Administration(broker, configuration, () -> settings.load(cluster.settings()), secret.text());
             return new BrokerProcess(
-                            broker, member, secret.text(), spec.commandLine().getOut())
+                            broker, member, administration, spec.commandLine().getOut())
                     .run();
         } catch (BrokerStartException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);

@@ -215,6 +215,15 @@ public final class Configuration {
         return textOrEmpty(key).isEmpty() ? List.of() : List.of(text(key).split(" *, *"));
     }
 
+    /** @throws ConfigException as {@link #brokerSettings} does */
+    public AdminSettings admin() {
+        try {
+            return AdminSettings.of(this::parsed);
+        } catch (IllegalArgumentException e) {
+            throw outOfRange(e.getMessage());
+        }
+    }
+
     private HalfSettings halves() {
         return new HalfSettings(
                 wholeNumber(SettingKeys.CHECK_AFTER),

@@ -11,7 +11,7 @@ public final class SettingDocs {
     private static final String RULES = """
 
             ## Settings of some destinations. In a name '*' stands for one word between dots, '>' for all that
-            ## follow. `larchmq destination show` says what counts.
+            ## follow. `larchmq destination settings` says what counts.
             # destinations.rules:
             #   "queue://orders.>":
             #     redelivery.delays: 0, 0, 1s, 5s, 15s, 30s, 1min

@@ -331,6 +331,10 @@ public final class SettingKeys {
     static final SettingKey AUDIT_SIZE =
             key("security.auditSize", SIZE, 64L << 20, "Size of the audit file and its seven predecessors together.");
 
+    static {
+        TABLE.addAll(AdminSettings.KEYS);
+    }
+
     /** What would have no effect without tls.certificate. */
     static final List<SettingKey> ONLY_WITH_CERTIFICATE =
             List.of(TLS_PORT, TLS_KEY, TLS_KEY_PASSWORD, TLS_TRUST, CLIENT_CERTIFICATES, CLUSTER_MEMBERS);

@@ -1,11 +1,12 @@
 package org.larchmq.server.output;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.nio.charset.StandardCharsets;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final long MOST_BYTES = 4 << 20;
     private static final long LONGEST_FLUSH_MILLIS = 2_000;
+    private static final boolean IS_JSON = "json".equalsIgnoreCase(System.getenv("LARCHMQ_LOG_FORMAT"));
 
     /** Writes to the file descriptor itself: System.err has a lock that a full pipe would keep from everybody else. */
     private final BoundedOutput output = new BoundedOutput(
@@ -22,7 +24,11 @@ public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
 
     @Override
     protected void append(ILoggingEvent event) {
-        output.write(LogLine.of(event));
+        output.write(format(event));
+    }
+
+    private static byte[] format(ILoggingEvent event) {
+        return IS_JSON ? LogLine.json(event) : LogLine.of(event);
     }
 
     /** Waits a moment for what has been logged to be written. */
@@ -46,7 +52,11 @@ public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
                 + (lines == 1 ? " line" : " lines")
                 + " of the log were lost here, since nobody read standard error in time. Remedy: read it, or send it to"
                 + " a file";
-        return LogLine.line(System.currentTimeMillis(), "WARN", "LogAppender", "larchmq-log", message)
-                .getBytes(StandardCharsets.UTF_8);
+        LoggingEvent notice = new LoggingEvent();
+        notice.setTimeStamp(System.currentTimeMillis());
+        notice.setLevel(Level.WARN);
+        notice.setLoggerName(LogAppender.class.getName());
+        notice.setMessage(message);
+        return format(notice);
     }
 }

@@ -32,6 +32,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
             context.getLogger("org.larchmq.cluster.group").setLevel(Level.OFF); // its protocols that are extended there
             context.getLogger("org.larchmq.cluster.group.Group").setLevel(root.getLevel());
         }
+        context.getLogger("org.eclipse.jetty").setLevel(Level.ERROR); // strangers can cause its warnings at will
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Map;
+import org.larchmq.server.json.Json;
 
 /** One line of the log: time, level, class, thread and message; the stack trace of an exception follows on lines of its own. */
 final class LogLine {
@@ -24,6 +26,26 @@ final class LogLine {
                 event.getFormattedMessage());
         if (event.getThrowableProxy() != null) line += ThrowableProxyUtil.asString(event.getThrowableProxy());
         return line.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The same as one JSON object, with the id of a warning or error in a field of its own. */
+    static byte[] json(ILoggingEvent event) {
+        Map<String, Object> fields = Json.of(
+                "time",
+                Instant.ofEpochMilli(event.getTimeStamp()),
+                "level",
+                event.getLevel(),
+                "logger",
+                event.getLoggerName(),
+                "thread",
+                event.getThreadName());
+        String message = String.valueOf(event.getFormattedMessage());
+        int idEnd = message.startsWith("LMQ") ? message.indexOf(' ') : -1;
+        if (idEnd > 0) fields.put("id", message.substring(0, idEnd));
+        fields.put("message", message.substring(idEnd + 1));
+        if (event.getThrowableProxy() != null)
+            fields.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        return (Json.text(fields) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** A line with its line end. */

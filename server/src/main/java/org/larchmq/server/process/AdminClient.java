@@ -1,114 +1,135 @@
 package org.larchmq.server.process;
 
-import java.io.DataInputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
-import org.larchmq.message.ByteReader;
-import org.larchmq.message.ByteWriter;
-import org.larchmq.message.ErrorCode;
-import org.larchmq.message.ProtocolException;
-import org.larchmq.wire.FrameType;
-import org.larchmq.wire.Frames;
-import org.larchmq.wire.RedirectFrame;
+import java.util.Map;
+import java.util.StringJoiner;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Operations;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.TlsException;
+import org.larchmq.tls.TlsFiles;
 
 /**
- * Asks a broker one administrative question over its own protocol: connect, log in, ask, close. Blocks the caller, at
- * most a few seconds for each step.
+ * Calls the HTTP API of a broker. It uses HttpURLConnection, since the JDK's newer client takes longer to load than a whole
+ * command should.
+ *
+ * @param url   scheme, host, port, and the path of a proxy if there is one
+ * @param tls   whom to trust and what to show, for https
+ * @param token empty before a login
  */
-public final class AdminClient {
-    private static final int CONNECT_MILLIS = 3_000;
-    private static final int ANSWER_MILLIS = 10_000;
-    private static final int MAX_ANSWER_BYTES = 4 << 20;
-    private static final int REQUEST = 1;
+public record AdminClient(String url, TlsFiles tls, String token) {
+    private static final int CONNECT_MILLIS = 4_000;
+    private static final int ANSWER_MILLIS = 35_000;
+    private static final int MOST_ANSWER_BYTES = 64 << 20;
 
-    /** @param hasMore whether the listing goes on, behind the id of its last line */
-    public record Answer(String text, boolean hasMore) {}
+    /** A client of the broker that runs on a data directory, as the owner of that directory. */
+    public static AdminClient of(RunningBroker broker) {
+        return new AdminClient(broker.adminUrl(), TlsFiles.of(null, null, null), broker.secret());
+    }
 
-    private final Socket socket;
-    private final DataInputStream in;
-
-    private AdminClient(Socket socket) throws IOException {
-        this.socket = socket;
-        in = new DataInputStream(socket.getInputStream());
+    /** Returns a client that has logged in; with an empty user, by its certificate. */
+    public AdminClient logIn(String user, String password) throws IOException {
+        return new AdminClient(
+                url, tls, (String) exchange("POST", Operation.API + "login", Map.of("user", user, "password", password))
+                        .get("token"));
     }
 
     /**
-     * @param user    empty for none
-     * @param command one of the broker's administrative commands
-     * @return its result
-     * @throws ConnectException when there is none
-     * @throws IOException with a sentence that names the broker and what happened
+     * Calls an operation.
+     *
+     * @throws AdminException   when the broker refuses it
+     * @throws ConnectException when nothing listens there
      */
-    public static Answer ask(String host, int port, String user, String password, String command) throws IOException {
-        String at = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        String broker = "the broker at " + at;
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-            socket.setSoTimeout(ANSWER_MILLIS);
-            AdminClient client = new AdminClient(socket);
-            client.logIn(user, password);
-            return client.command(command);
+    public Map<String, Object> call(String operation, Map<String, ?> arguments) throws IOException {
+        Operation known = Operations.named(operation);
+        return exchange(known.method(), known.path(), arguments);
+    }
+
+    private Map<String, Object> exchange(String method, String path, Map<String, ?> arguments) throws IOException {
+        try {
+            return answer(method.equals("GET") ? open(path + query(arguments)) : post(open(path), arguments));
         } catch (ConnectException e) {
-            ConnectException nobody = new ConnectException("nothing listens at " + at);
-            nobody.initCause(e);
-            throw nobody;
+            throw new ConnectException(
+                    "nothing listens at " + url + ". Remedy: start the broker, or correct the address");
         } catch (UnknownHostException e) {
-            throw new IOException("there is no host '" + host + "'", e);
+            throw new IOException("the host of " + url + " is not known. Remedy: correct the address", e);
         } catch (SocketTimeoutException e) {
-            throw new IOException(broker + " did not answer in time", e);
-        } catch (ProtocolException e) {
             throw new IOException(
-                    broker + " refused: " + e.getMessage() + " (" + e.code().text() + ")", e);
-        } catch (IOException e) {
-            String why = e.getMessage() == null ? "it closed the connection" : e.getMessage();
-            throw new IOException(broker + " cannot be asked: " + why, e);
+                    url + " did not answer in time. Remedy: look at the state before you repeat a change", e);
+        } catch (SSLException e) {
+            throw new IOException(
+                    "TLS with " + url + " failed: " + e.getMessage()
+                            + ". Remedy: check the host name and --trust, or write http:// for a port without TLS",
+                    e);
+        } catch (TlsException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException(
+                    url
+                            + " did not answer as LarchMQ's administration does. Remedy: name the admin.port of a running broker, usually 5681",
+                    e);
         }
     }
 
-    private void logIn(String user, String password) throws IOException {
-        ByteWriter hello = new ByteWriter(256);
-        Frames.Hello.once("", user, password, "larchmq command line", 0).encode(hello);
-        send(hello);
-        Frames.Welcome.decode(await(FrameType.WELCOME));
+    private static String query(Map<String, ?> arguments) {
+        StringJoiner query = new StringJoiner("&", "?", "");
+        arguments.forEach((name, value) -> query.add(name + "=" + URLEncoder.encode(value.toString(), UTF_8)));
+        return query.toString();
     }
 
-    private Answer command(String command) throws IOException {
-        ByteWriter frame = new ByteWriter(64);
-        int mark = FrameType.ADMIN.begin(frame);
-        frame.putInt(REQUEST).putShortString(command);
-        FrameType.end(frame, mark);
-        send(frame);
-        Frames.Reply reply = Frames.Reply.decode(await(FrameType.REPLY));
-        if (reply.code() != ErrorCode.OK) throw new ProtocolException(reply.code(), reply.text());
-        return new Answer(reply.name(), reply.value() != 0);
+    private HttpURLConnection open(String path) throws IOException, TlsException {
+        var connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+        if (connection instanceof HttpsURLConnection secure)
+            secure.setSSLSocketFactory(new CurrentTls(tls).read().context().getSocketFactory());
+        connection.setConnectTimeout(CONNECT_MILLIS);
+        connection.setReadTimeout(ANSWER_MILLIS);
+        connection.setInstanceFollowRedirects(false);
+        if (!token.isEmpty()) connection.setRequestProperty("Authorization", "Bearer " + token);
+        return connection;
     }
 
-    private void send(ByteWriter frame) throws IOException {
-        socket.getOutputStream().write(frame.array(), 0, frame.size());
-    }
-
-    /** The body of the next frame of this type; PING and SEND_WINDOW in between are of no interest here. */
-    private ByteReader await(FrameType wanted) throws IOException {
-        while (true) {
-            int length = in.readInt();
-            if (length < 1 || length > MAX_ANSWER_BYTES) {
-                throw new IOException("what listens there does not speak the LarchMQ protocol");
-            }
-            ByteReader body = new ByteReader(ByteBuffer.wrap(in.readNBytes(length)));
-            FrameType type = FrameType.of(body.getUnsignedByte());
-            if (type == wanted) return body;
-            if (type == FrameType.REDIRECT) {
-                throw new IOException("it does not lead its cluster; ask the broker at "
-                        + RedirectFrame.decode(body).leader() + ", which does");
-            }
-            if (type == FrameType.FATAL) {
-                throw new ProtocolException(ErrorCode.of(body.getUnsignedShort()), body.getString());
-            }
+    private HttpURLConnection post(HttpURLConnection connection, Map<String, ?> arguments) throws IOException {
+        byte[] body = Json.text(arguments).getBytes(UTF_8);
+        connection.setDoOutput(true);
+        connection.setRequestProperty("Content-Type", "application/json");
+        // streaming keeps the JDK from silently repeating a change whose answer was lost
+        if (!token.isEmpty()) connection.setFixedLengthStreamingMode(body.length);
+        try (OutputStream out = connection.getOutputStream()) {
+            out.write(body);
         }
+        return connection;
+    }
+
+    private static Map<String, Object> answer(HttpURLConnection connection) throws IOException {
+        int status = connection.getResponseCode();
+        try (InputStream in = status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
+            if (in == null && status == 401)
+                throw AdminError.UNAUTHENTICATED.because("the login has ended", "log in again");
+            Map<String, Object> answer = Json.readObject(in == null ? new byte[0] : in.readNBytes(MOST_ANSWER_BYTES));
+            if (status == 200) return answer;
+            if (answer.containsKey("remedy")) throw AdminException.read(answer);
+            throw new IOException("status " + status);
+        }
+    }
+
+    /** Never shows the token. */
+    @Override
+    public String toString() {
+        return url;
     }
 }

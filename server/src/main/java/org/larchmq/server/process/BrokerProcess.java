@@ -11,9 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
+import org.larchmq.broker.StartListener;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.output.BoundedOutput;
@@ -40,7 +40,7 @@ public final class BrokerProcess {
 
     private final BrokerSettings settings;
     private final Starter starter;
-    private final String secret;
+    private final Administration administration;
     private final BoundedOutput out;
     private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -51,28 +51,31 @@ public final class BrokerProcess {
     @FunctionalInterface
     interface Starter {
         /** @param starting is told the port when it and the data directory are the broker's */
-        Broker start(BrokerSettings settings, IntConsumer starting) throws BrokerStartException;
+        Broker start(BrokerSettings settings, StartListener starting) throws BrokerStartException;
     }
 
     /**
      * @param cluster that the broker belongs to; empty when it stands alone
-     * @param secret  password of {@link org.larchmq.server.security.LocalSecret#USER}
      * @param out     gets a line when clients can connect and one when the broker has stopped
      */
-    public BrokerProcess(BrokerSettings settings, Optional<ClusterSettings> cluster, String secret, PrintWriter out) {
+    public BrokerProcess(
+            BrokerSettings settings,
+            Optional<ClusterSettings> cluster,
+            Administration administration,
+            PrintWriter out) {
         this(
                 settings,
-                secret,
+                administration,
                 out,
                 (broker, starting) -> cluster.isEmpty()
                         ? Broker.start(broker, starting)
                         : Broker.startMember(broker, cluster.get(), starting));
     }
 
-    BrokerProcess(BrokerSettings settings, String secret, PrintWriter out, Starter starter) {
+    BrokerProcess(BrokerSettings settings, Administration administration, PrintWriter out, Starter starter) {
         this.settings = settings;
         this.starter = starter;
-        this.secret = secret;
+        this.administration = administration;
         this.out =
                 new BoundedOutput("larchmq-output", line -> print(out, line), MOST_OUTPUT_BYTES, lines -> new byte[0]);
     }
@@ -95,26 +98,38 @@ public final class BrokerProcess {
         Runtime.getRuntime().addShutdownHook(onSignal);
         Broker broker;
         try {
-            broker = starter.start(settings, this::starting);
+            broker = starter.start(settings, new Starting());
         } catch (BrokerStartException | RuntimeException | Error e) {
             removeHook(onSignal);
+            administration.close();
             removeFile();
             throw e;
         }
         started = true;
+        administration.node().started(broker);
         broker.failure().whenComplete((none, cause) -> endSoon(cause));
         serve(broker);
         finished.countDown();
         return exitCode.get();
     }
 
-    /** The data directory is this broker's, and so is the port: from now on it is found by stop and status. */
-    private void starting(int port) {
-        leaveFile(here(port).starting());
+    private final class Starting implements StartListener {
+        /** From now on the broker is found by other commands. */
+        @Override
+        public void starting(int port) throws BrokerStartException {
+            administration.open(port);
+            leaveFile(here(port).starting());
+        }
+
+        @Override
+        public void recovering(long readBytes, long allBytes) {
+            administration.node().recovering(readBytes, allBytes);
+        }
     }
 
     private RunningBroker here(int port) {
-        return RunningBroker.here(settings.plainHost(), port, secret);
+        return RunningBroker.here(settings.plainHost(), port, administration.secret())
+                .administeredAt(administration.localUrl());
     }
 
     private void serve(Broker broker) {
@@ -132,9 +147,11 @@ public final class BrokerProcess {
         } catch (InterruptedException e) {
             LOG.info("Stopping: the main thread was interrupted");
         }
+        administration.node().stopping();
         close(broker);
         settings.authenticator().access().audit().flush();
         removeFile();
+        administration.close();
         say(exitCode.get() == 0 ? "LarchMQ stopped" : "LarchMQ stopped after a failure; its log says why");
         closeOutputs();
     }

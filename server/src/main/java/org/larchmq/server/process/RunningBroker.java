@@ -18,10 +18,18 @@ import org.larchmq.server.security.PrivateFile;
  *
  * @param identity tells the process from a later one with the same pid
  * @param ready    whether clients are served; before, it recovers its data
+ * @param adminUrl where commands on this machine ask it; empty when admin.port is off
  * @param secret   password of {@link org.larchmq.server.security.LocalSecret#USER}
  */
 public record RunningBroker(
-        long pid, String identity, String host, int port, Instant started, boolean ready, String secret) {
+        long pid,
+        String identity,
+        String host,
+        int port,
+        Instant started,
+        boolean ready,
+        String adminUrl,
+        String secret) {
     private static final String FILE = "broker.properties";
 
     public RunningBroker {
@@ -36,12 +44,16 @@ public record RunningBroker(
     /** This process. */
     public static RunningBroker here(String host, int port, String secret) {
         long pid = ProcessHandle.current().pid();
-        return new RunningBroker(pid, ProcessIdentity.of(pid).orElse(""), host, port, Instant.now(), true, secret);
+        return new RunningBroker(pid, ProcessIdentity.of(pid).orElse(""), host, port, Instant.now(), true, "", secret);
     }
 
     /** The same while it recovers its data. */
     public RunningBroker starting() {
-        return new RunningBroker(pid, identity, host, port, started, false, secret);
+        return new RunningBroker(pid, identity, host, port, started, false, adminUrl, secret);
+    }
+
+    public RunningBroker administeredAt(String url) {
+        return new RunningBroker(pid, identity, host, port, started, ready, url, secret);
     }
 
     /** Where clients connect, as a URL. */
@@ -76,6 +88,7 @@ public record RunningBroker(
                     Integer.parseInt(properties.getProperty("port", "")),
                     Instant.parse(properties.getProperty("started", "")),
                     Boolean.parseBoolean(properties.getProperty("ready", "true")),
+                    properties.getProperty("admin", ""),
                     properties.getProperty("secret", "")));
         } catch (IllegalArgumentException | java.time.DateTimeException e) {
             throw new IOException(file + " is damaged. Remedy: delete it when no broker uses the directory", e);
@@ -93,6 +106,7 @@ public record RunningBroker(
                 "port=" + port,
                 "started=" + started,
                 "ready=" + ready,
+                "admin=" + adminUrl,
                 "secret=" + secret,
                 "");
         PrivateFile.write(fileIn(dataDirectory), text);

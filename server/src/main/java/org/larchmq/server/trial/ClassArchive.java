@@ -15,6 +15,8 @@ public final class ClassArchive {
     private static final int ORDERS = 20;
     private static final String JAVA_OPTIONS = "LARCHMQ_JAVA_OPTS";
     private static final String RECORDED = "classes.jsa";
+    /** Ends the name of a second archive, for the commands that ask a broker. */
+    private static final String OF_COMMANDS = ".commands";
 
     private ClassArchive() {}
 
@@ -27,14 +29,19 @@ public final class ClassArchive {
      */
     public static void make(Path home, Path archive) throws InterruptedException {
         delete(archive); // a JVM that uses an archive cannot record another one
+        Path ofCommands = Path.of(archive + OF_COMMANDS);
+        delete(ofCommands);
         try (Sandbox sandbox = new Sandbox(home, "classes")) {
             String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " -XX:ArchiveClassesAtExit=" + RECORDED;
             ChildProcess recorded = sandbox.startBroker(Map.of(JAVA_OPTIONS, options));
             String url = Sandbox.awaitReady(recorded);
             sandbox.sample("SendOrders", url, ORDERS);
             sandbox.sample("ReceiveOrders", url, ORDERS);
+            sandbox.command(
+                    "overview", Map.of("JDK_JAVA_OPTIONS", "-XX:ArchiveClassesAtExit=" + RECORDED + OF_COMMANDS));
             recorded.stop(Sandbox.PATIENCE_SECONDS);
             keep(sandbox.directory().resolve(RECORDED), archive);
+            keep(sandbox.directory().resolve(RECORDED + OF_COMMANDS), ofCommands);
         }
     }
 

@@ -68,6 +68,12 @@ final class Sandbox implements AutoCloseable {
         return broker.awaitLine(READY, PATIENCE_SECONDS);
     }
 
+    /** Runs a command to its end, against the broker of {@link #startBroker(Map)}. */
+    void command(String name, Map<String, String> environment) throws InterruptedException {
+        child("larchmq " + name, List.of(home.resolve("bin/larchmq").toString(), name, "--data", "data"), environment)
+                .awaitSuccess(PATIENCE_SECONDS);
+    }
+
     /** Runs a sample program to its end; returns the lines that it printed. */
     List<String> sample(String program, String url, int orders) throws InterruptedException {
         return startSample(program, url, Integer.toString(orders)).awaitSuccess(PATIENCE_SECONDS);

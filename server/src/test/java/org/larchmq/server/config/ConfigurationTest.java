@@ -108,6 +108,8 @@ class ConfigurationTest {
         texts.put("security.mechanisms", "PLAIN");
         texts.put("security.auditFile", "who.jsonl");
         texts.put("security.auditSize", "2MiB");
+        texts.putAll(Map.of("admin.host", "::1", "admin.port", "71", "admin.tls", "true"));
+        texts.putAll(Map.of("checks.deadLetters", "72", "checks.lag", "73", "checks.oldest", "74s"));
         assertThat(texts.keySet())
                 .as("settings of this test")
                 .isEqualTo(new java.util.LinkedHashSet<>(
@@ -116,6 +118,7 @@ class ConfigurationTest {
         Configuration configuration = load(Optional.empty(), texts);
         BrokerSettings settings = configuration.brokerSettings(DATA, Authenticators.NOBODY);
 
+        assertThat(configuration.admin()).isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
                 String name = section.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT) + "."
@@ -280,7 +283,7 @@ class ConfigurationTest {
             assertThatThrownBy(() -> {
                         Configuration configuration = load(Optional.empty(), texts);
                         bind(configuration);
-                        configuration.cluster(false);
+                        configuration.cluster(false); configuration.admin();
                     })
                     .isInstanceOf(ConfigException.class)
                     .hasMessageStartingWith("--set: " + key.name() + " must be ");

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.server.cli.ExitCodes;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
 import org.larchmq.store.io.StoreError;
 
 /** docs/errors.md lists every error that there is, and none that there is not. */
@@ -47,6 +49,14 @@ class ErrorDocsTest {
         for (StoreError error : StoreError.values()) {
             assertThat(page).contains("| `%s` | %s | %s |\n".formatted(error.name(), error.cause(), error.remedy()));
         }
+    }
+
+    @Test
+    void everyErrorOfAdministrationHasItsCauseAndRemedy() {
+        for (AdminError error : AdminError.values())
+            assertThat(page)
+                    .containsPattern(
+                            "\n\\| `%s` \\| %d \\| [^|]+ \\| [^|]+ \\|\n".formatted(Json.word(error), error.status()));
     }
 
     @Test

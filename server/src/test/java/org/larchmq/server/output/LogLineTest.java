@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.larchmq.server.json.Json;
 
 class LogLineTest {
     private static String line(Throwable failure) {
@@ -22,6 +23,23 @@ class LogLineTest {
         assertThat(line(null))
                 .matches(
                         "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3} WARN  Broker \\[larchmq-io-1-1] Queue orders is full\\R");
+    }
+
+    @Test
+    void asJsonAnEventIsOneLineWithItsId() {
+        var event = new LoggingEvent(
+                "none",
+                new LoggerContext().getLogger("a.B"),
+                Level.WARN,
+                "LMQ101 two\nlines",
+                new IllegalStateException("full"),
+                null);
+        assertThat(new String(LogLine.json(event), StandardCharsets.UTF_8)).hasLineCount(1);
+        assertThat(Json.readObject(LogLine.json(event)))
+                .containsEntry("id", "LMQ101")
+                .containsEntry("level", "WARN")
+                .containsEntry("message", "two\nlines")
+                .containsKeys("time", "exception");
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.naming.Context;
 import javax.naming.InitialContext;
@@ -23,6 +24,7 @@ import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.LarchProcess;
 import org.larchmq.server.security.UsersFile;
 
@@ -80,8 +82,9 @@ class BrokerProcessTest {
             try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
                 assertRefused(verify, data.toString());
             }
-            assertThat(AdminClient.ask("127.0.0.1", port, "", "", "status").text())
-                    .isNotEmpty();
+            send(port, 1);
+            assertThat(AdminClient.of(RunningBroker.read(data).orElseThrow()).call("overview", Map.of()))
+                    .containsEntry("phase", "serving");
         }
     }
 
@@ -146,13 +149,12 @@ class BrokerProcessTest {
         try (LarchProcess broker = start(data, "--set", "security.anonymous=false")) {
             int port = broker.awaitReady();
 
-            assertThat(AdminClient.ask("127.0.0.1", port, "alice", "secret", "status")
-                            .text())
-                    .isNotEmpty();
+            ConnectionFactory factory = new org.larchmq.jms.LarchConnectionFactory("tcp://127.0.0.1:" + port);
+            factory.createConnection("alice", "secret").close();
             for (String[] wrong : new String[][] {{"", ""}, {"alice", "wrong"}, {"bob", "secret"}, {"$local", "x"}}) {
-                assertThatThrownBy(() -> AdminClient.ask("127.0.0.1", port, wrong[0], wrong[1], "status"))
+                assertThatThrownBy(() -> factory.createConnection(wrong[0], wrong[1]))
                         .as(wrong[0])
-                        .hasMessageContaining("LARCH-3-AUTHENTICATION");
+                        .hasFieldOrPropertyWithValue("errorCode", "LARCH-3-AUTHENTICATION");
             }
             try (LarchProcess status = LarchProcess.main(directory, "status", "--data", data.toString())) {
                 assertThat(status.awaitExit()).as(status.errors()).isZero();
@@ -216,51 +218,13 @@ class BrokerProcessTest {
     }
 
     @Test
-    void whatClientsHaveMadeIsListedAndDeleted() throws Exception {
+    void withoutAnAdminPortClientsAreServedAndCommandsSayWhyTheyCannotAsk() throws Exception {
         Path data = directory.resolve("data");
-        try (LarchProcess broker = start(data)) {
+        try (LarchProcess broker = start(data, "--set", "admin.port=off")) {
             send(broker.awaitReady(), 3);
-            assertThat(larchmq("queue", "list", "--data", data.toString()))
-                    .startsWith("id  name")
-                    .containsPattern("\\d+ +orders +false +3 +0 +0");
-            assertThat(larchmq("queue", "list", "--data", data.toString(), "-o", "json"))
-                    .contains("\"name\": \"orders\", \"temporary\": false, \"unsettled\": 3");
-            assertThat(larchmq("queue", "peek", "orders", "--data", data.toString(), "--limit", "2"))
-                    .startsWith("id ")
-                    .hasLineCount(3);
-            assertThat(larchmq("queue", "peek", "orders", "--data", data.toString(), "-o", "json"))
-                    .contains("\"message\": \"ID:", "\"persistent\": true");
-            assertThat(larchmq("consumer", "list", "--data", data.toString())).startsWith("no consumers");
-            assertThat(larchmq("connection", "list", "--data", data.toString(), "-o", "json"))
-                    .contains("\"user\": \"$local\"");
-            assertThat(larchmq("queue", "stat", "orders", "--data", data.toString(), "-o", "json"))
-                    .contains("\"name\": \"orders\", \"unsettled\": 3, \"inMemory\": 0");
-            assertThat(larchmq("queue", "purge", "orders", "--data", data.toString(), "--dry-run"))
-                    .endsWith("Would have deleted 3 messages\n");
-            assertThat(larchmq("queue", "purge", "orders", "--data", data.toString(), "--yes", "--rate", "1000"))
-                    .isEqualTo("Deleted 3 messages\n");
-            assertThat(larchmq("queue", "delete", "orders", "--data", data.toString()))
-                    .startsWith("Deleted queue 'orders'");
-            assertThat(larchmq("queue", "list", "--data", data.toString())).doesNotContain("orders");
-        }
-    }
-
-    @Test
-    void statusSaysWhoKeepsTheLogAndHowMuchOfTheLimitsIsUsed() throws Exception {
-        Path data = directory.resolve("data");
-        try (LarchProcess broker = start(data)) {
-            send(broker.awaitReady(), 3);
-            assertThat(larchmq("status", "--data", data.toString()))
-                    .containsPattern("\nunsettled in the log: [3-9]\\d{3} bytes, most of it kept by\n")
-                    .containsPattern("\n  queue 'orders': [3-9]\\d{3} bytes, 3 messages\n")
-                    .containsPattern("\nconnections: \\d+ of \\d+ \\(")
-                    .containsPattern("\nopen files: \\d+ of \\d+ \\(")
-                    .contains("\nmessages in memory: 0 of ", "\nbytes in open transactions: 0 of 2684354560 bytes");
-            assertThat(larchmq("status", "--data", data.toString(), "-o", "json"))
-                    .startsWith("{\n  \"process\": ")
-                    .containsPattern("\"messagesInOpenTransactions\": \\{\"used\": 0, \"limit\": 1000000}")
-                    .containsPattern(
-                            "\\{\"kind\": \"queue\", \"name\": \"queue 'orders'\", \"messages\": 3, \"bytes\": \\d+}]}\n}\n$");
+            assertThat(AdministeredBroker.run("overview", "--data", data.toString())
+                            .err())
+                    .contains("admin.port: off");
         }
     }
 
@@ -314,17 +278,6 @@ class BrokerProcessTest {
         try (Stream<Path> files = Files.walk(below)) {
             for (Path file : files.toList())
                 assertThat(file.toFile().setWritable(writable)).isTrue();
-        }
-    }
-
-    private String larchmq(String... arguments) throws Exception {
-        try (LarchProcess process = LarchProcess.main(directory, arguments)) {
-            assertThat(process.awaitExit()).as(process.errors()).isZero();
-            StringBuilder all = new StringBuilder();
-            for (String line = process.nextLine(); !line.startsWith("(end"); line = process.nextLine()) {
-                all.append(line).append('\n');
-            }
-            return all.toString();
         }
     }
 

@@ -55,7 +55,7 @@ class ClusterCommandsTest {
             for (int i = 0; i < 10; i++)
                 assertThat(consumer.receiveBody(String.class, 20_000)).isEqualTo("order " + i);
         }
-        assertThat(cluster(first, "nodes")).startsWith("exit code 0\nid ").contains("leader", "replica", " ms");
+        assertThat(cluster(first, "nodes")).startsWith("exit code 0\nID ").contains("leader", "replica", " ms");
         assertThat(cluster(first, "nodes", "-o", "json")).contains("\"freeBytes\": ", "\"behindBytes\": 0");
         assertThat(cluster(first, "move", "--to", "127.0.0.1:1"))
                 .startsWith("exit code 7\n")

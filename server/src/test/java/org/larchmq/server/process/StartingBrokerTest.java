@@ -37,19 +37,21 @@ class StartingBrokerTest {
             } catch (java.io.IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }
-            answers.add(CompletableFuture.supplyAsync(() -> status(port)));
+            answers.add(CompletableFuture.supplyAsync(() -> provider(port)));
         });
         try (broker) {
-            assertThat(answers.get(0).get(30, TimeUnit.SECONDS)).contains("version");
+            assertThat(answers.get(0).get(30, TimeUnit.SECONDS)).contains("LarchMQ");
             silent.get(0).close();
         }
     }
 
-    private static String status(int port) {
-        try {
-            return AdminClient.ask("127.0.0.1", port, "", "", "status").text();
-        } catch (java.io.IOException e) {
-            throw new java.io.UncheckedIOException(e);
+    private static String provider(int port) {
+        try (var connection =
+                new org.larchmq.jms.LarchConnectionFactory("tcp://127.0.0.1:" + port).createConnection()) {
+            connection.start();
+            return connection.getMetaData().getJMSProviderName();
+        } catch (jakarta.jms.JMSException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -78,25 +80,15 @@ class StartingBrokerTest {
     }
 
     @Test
-    void stopEndsItAndStatusSaysWhatItDoes() throws Exception {
+    void stopEndsIt() throws Exception {
         Process process = new ProcessBuilder("sh", "-c", "echo up; exec sleep 300").start();
         try (BufferedReader out = process.inputReader()) {
             out.readLine();
             String identity = ProcessIdentity.of(process.pid()).orElseThrow();
-            new RunningBroker(process.pid(), identity, "::1", 1, java.time.Instant.now(), false, "").write(directory);
+            new RunningBroker(process.pid(), identity, "::1", 1, java.time.Instant.now(), false, "", "")
+                    .write(directory);
             String data = directory.toString();
 
-            try (LarchProcess status = LarchProcess.main(directory, "status", "--data", data)) {
-                assertThat(status.awaitExit()).as(status.errors()).isZero();
-                status.nextLine();
-                assertThat(status.nextLine()).isEqualTo("listening: tcp://[::1]:1");
-                status.nextLine();
-                assertThat(status.nextLine()).startsWith("state: recovering");
-            }
-            try (LarchProcess list = LarchProcess.main(directory, "queue", "list", "--data", data)) {
-                assertThat(list.awaitExit()).isEqualTo(1);
-                assertThat(list.errors()).contains("still recovering");
-            }
             try (LarchProcess stop = LarchProcess.main(directory, "stop", "--data", data)) {
                 assertThat(stop.awaitExit()).as(stop.errors()).isZero();
             }

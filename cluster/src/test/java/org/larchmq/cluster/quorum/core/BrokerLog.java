@@ -168,11 +168,6 @@ final class BrokerLog implements DiskLog {
             public void failed(RuntimeException cause) {
                 failure = cause;
             }
-
-            @Override
-            public String status() {
-                return "simulated";
-            }
         };
         var around = new Surroundings(disk, clock, loop, Flusher.inline(), Runnable::run, loop::execute);
         runtime = new ShardRuntime(SETTINGS, around, host, new ShardRuntime.Leading(leading, null, policy));

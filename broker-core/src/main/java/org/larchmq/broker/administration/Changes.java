@@ -1,0 +1,200 @@
+package org.larchmq.broker.administration;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.KeyAdministration;
+import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.policy.SettingChanges;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.session.Views;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.BranchId;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.store.io.StoreException;
+
+/** Carries out what administrators change. Each result completes when the change is as durable as a sent message. Shard thread only. */
+public final class Changes {
+    private static final int REQUEST = 1;
+
+    private final Rooms rooms;
+    private final ShardState state;
+    private final CommitCycle cycle;
+    private final Sessions sessions;
+    private final Dispatcher dispatcher;
+    private final KeyAdministration keys;
+    private final BrokerDoor door;
+
+    Changes(Rooms rooms, Sessions sessions, Dispatcher dispatcher, KeyAdministration keys, BrokerDoor door) {
+        this.rooms = rooms;
+        this.state = rooms.shard().state();
+        this.cycle = rooms.shard().cycle();
+        this.sessions = sessions;
+        this.dispatcher = dispatcher;
+        this.keys = keys;
+        this.door = door;
+    }
+
+    /** Creates a destination; false when it exists already. */
+    public CompletableFuture<Boolean> create(boolean isTopic, String name) {
+        return committed(() -> rooms.topology().destinations().declare(isTopic, name));
+    }
+
+    /** Deletes a destination that nobody uses; returns how many messages it had. */
+    public CompletableFuture<Long> delete(boolean isTopic, String name, boolean dryRun) {
+        return committed(() -> {
+            Destination destination = Listings.find(state, isTopic, name);
+            rooms.topology().removal().checkUnused(destination);
+            long messages = destination.unsettledMessages() + destination.delayedMessages();
+            if (!dryRun) rooms.topology().removal().delete(destination);
+            return messages;
+        });
+    }
+
+    /** Deletes a durable subscription that nobody uses; returns how many messages it had. */
+    public CompletableFuture<Long> unsubscribe(String client, String name, boolean dryRun) {
+        return committed(() -> {
+            Subscription found = state.findSubscription(true, client, name);
+            long messages = found == null ? 0 : found.unsettled();
+            if (!dryRun || found == null)
+                rooms.topology().subscriptions().unsubscribe(client, name); // refuses an unknown one
+            return messages;
+        });
+    }
+
+    public CompletableFuture<Answer> set(String pattern, String name, String value) {
+        return changeSettings(() -> rooms.settings().set(pattern, name, value));
+    }
+
+    /** @param name empty for everything that was set for the pattern */
+    public CompletableFuture<Answer> unset(String pattern, String name) {
+        return changeSettings(() -> rooms.settings().unset(pattern, name));
+    }
+
+    /** Pauses or resumes one destination, and leaves a setting only where the destination differs from its rules. */
+    public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused) {
+        return changeSettings(() -> {
+            Destination destination = Listings.find(state, isTopic, name);
+            if (name.contains("*") || name.contains(">")) {
+                throw new IllegalArgumentException(
+                        destination + " has a wildcard in its name, so that no setting can name it alone;"
+                                + " set 'paused' for a pattern with 'larchmq destination set'");
+            }
+            SettingChanges settings = rooms.settings();
+            String pattern = Views.address(isTopic, name);
+            String setting = DestinationSettings.PAUSED.name();
+            if (settings.policy().isPaused(destination) == paused) return;
+            if (settings.current().getOrDefault(pattern, Map.of()).containsKey(setting))
+                settings.unset(pattern, setting);
+            if (settings.policy().isPaused(destination) != paused)
+                settings.set(pattern, setting, Boolean.toString(paused));
+        });
+    }
+
+    private CompletableFuture<Answer> changeSettings(Runnable change) {
+        return done(() -> {
+            dispatcher.pauses().settingsChanged();
+            change.run();
+        });
+    }
+
+    /** Makes one step of a change of many messages; see {@link MessageChanges#run}. */
+    public CompletableFuture<MessageChanges.Step> messages(MessageChanges.Request request, String from, int most) {
+        return committed(() -> new MessageChanges(state, dispatcher).run(request, from, most));
+    }
+
+    /** Sends an encoded message to a destination that exists, within the limits that hold for clients. */
+    public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message) {
+        return errand(errand -> {
+            Destination destination = Listings.find(state, isTopic, name);
+            BrokerSession session = door.open(Errand.login(), errand);
+            try {
+                session.openDestination(REQUEST, destination.kind(), name);
+                errand.opened().ifPresent(opened -> session.send(1, opened.destination(), message));
+            } finally {
+                session.ended();
+            }
+        });
+    }
+
+    /** Lets a key that rests after a failure go on, with its first message or without. */
+    public CompletableFuture<Answer> decideKey(KeyOwner owner, String key, boolean deadLetters) {
+        return done(() -> {
+            if (deadLetters) keys.deadLetter(owner.in(state), key);
+            else keys.retry(owner.in(state), key);
+        });
+    }
+
+    /** Decides a prepared branch in place of its transaction manager, or a half message in place of its sender. */
+    public CompletableFuture<Answer> decide(String id, boolean commits) {
+        return errand(errand -> {
+            if (id.startsWith("ID:")) rooms.halves().decide(errand.client(), REQUEST, MessageId.parse(id), commits);
+            else rooms.branches().decide(errand.client(), REQUEST, BranchId.parse(id), commits);
+        });
+    }
+
+    /** Forgets a branch that an administrator has decided. */
+    public CompletableFuture<Answer> forget(String id) {
+        return errand(errand -> rooms.branches().forget(errand.client(), REQUEST, BranchId.parse(id)));
+    }
+
+    /** Cancels or moves delayed messages; returns for each of them cancelled, moved, due or unknown. */
+    public CompletableFuture<List<String>> reschedule(ScheduleRequest request) {
+        return errand(errand -> rooms.scheduling().run(errand.client(), REQUEST, request))
+                .thenApply(answer -> ((Answer.Report) answer)
+                        .lines()
+                        .lines()
+                        .map(line -> line.substring(line.lastIndexOf('=') + 1))
+                        .toList());
+    }
+
+    public CompletableFuture<Answer> close(long connection, String why) {
+        return done(() -> sessions.find(connection).client().output().close(ErrorCode.ILLEGAL_STATE, why));
+    }
+
+    private CompletableFuture<Answer> done(Runnable change) {
+        return errand(errand -> {
+            change.run();
+            cycle.doneWhenCommitted(errand, REQUEST);
+        });
+    }
+
+    private <T> CompletableFuture<T> committed(Supplier<T> change) {
+        AtomicReference<T> result = new AtomicReference<>();
+        return done(() -> result.set(change.get())).thenApply(done -> result.get());
+    }
+
+    /** Refusals and a full disk fail the request. Anything else leaves the state in doubt and ends the shard. */
+    private CompletableFuture<Answer> errand(Consumer<Errand> change) {
+        Errand errand = new Errand();
+        try {
+            change.accept(errand);
+        } catch (ProtocolException | IllegalArgumentException e) {
+            errand.answer().completeExceptionally(e);
+        } catch (RuntimeException e) {
+            boolean isPassing =
+                    e instanceof StoreException store && store.error().isPassing();
+            if (!isPassing) cycle.fail(e);
+            errand.refused(0, isPassing ? ErrorCode.DISK_FULL : ErrorCode.INTERNAL, e.getMessage());
+        }
+        cycle.schedule();
+        return errand.answer();
+    }
+}

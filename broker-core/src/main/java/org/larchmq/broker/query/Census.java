@@ -1,0 +1,100 @@
+package org.larchmq.broker.query;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+
+/**
+ * Adds up the backlog of all destinations. A few are counted for each question. With many, one walk serves all questions of some
+ * seconds, so that its cost does not depend on how many people watch. Shard thread only.
+ */
+public final class Census {
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** About so many first messages are read in one walk; the others take turns in later walks. */
+    private static final int MOST_READS = 1_000;
+
+    private final Foundation shard;
+    private final Dispatcher dispatcher;
+    private final DestinationPolicy policy;
+    private final Slices slices;
+    private final Ages ages;
+    private CompletableFuture<Backlog> walking;
+    private Backlog last;
+    private long lastNanos;
+    private long walks;
+    private int lastOccupied = -1;
+
+    public Census(Foundation shard, Dispatcher dispatcher, DestinationPolicy policy, Slices slices, Ages ages) {
+        this.shard = shard;
+        this.dispatcher = dispatcher;
+        this.policy = policy;
+        this.slices = slices;
+        this.ages = ages;
+    }
+
+    public CompletableFuture<Backlog> backlog() {
+        if (shard.state().destinations().size() <= Slices.MOST_OBJECTS) return walk();
+        long ageNanos = last == null ? Long.MAX_VALUE : shard.clock().nanoTime() - lastNanos;
+        if (ageNanos > FRESH_NANOS && (walking == null || walking.isDone())) walking = walk();
+        return ageNanos > USABLE_NANOS ? walking : CompletableFuture.completedFuture(last);
+    }
+
+    private CompletableFuture<Backlog> walk() {
+        Tally tally = new Tally();
+        return slices.each(shard.state().inventory().iterator(), tally::add).thenApply(done -> {
+            last = new Backlog(
+                    tally.queues,
+                    tally.topics,
+                    tally.consumers,
+                    tally.unsettled,
+                    tally.deadLetters,
+                    tally.lag,
+                    tally.oldest);
+            lastNanos = shard.clock().nanoTime();
+            lastOccupied = tally.occupied;
+            return last;
+        });
+    }
+
+    private final class Tally {
+        private final long turn = walks++;
+        private final int turns =
+                1 + (lastOccupied < 0 ? shard.state().destinations().size() : lastOccupied) / MOST_READS;
+        private int queues;
+        private int topics;
+        private int occupied;
+        private long consumers;
+        private long unsettled;
+        private long deadLetters;
+        private Peak lag = Peak.NONE;
+        private Peak oldest = Peak.NONE;
+
+        void add(Destination destination) {
+            if (destination.isTopic()) topics++;
+            else queues++;
+            for (Subscription each : destination.subscriptions()) consumers += dispatcher.consumers(each);
+            long waiting = destination.unsettledMessages();
+            if (waiting == 0) return;
+            unsettled += waiting;
+            if (policy.isDeadLetterQueue(destination)) {
+                deadLetters += waiting;
+                return;
+            }
+            lag = higher(lag, destination, waiting);
+            for (Subscription each : destination.subscriptions()) {
+                oldest = higher(oldest, destination, ages.seconds(each, (turn + occupied++) % turns == 0));
+            }
+        }
+    }
+
+    private static Peak higher(Peak peak, Destination destination, long value) {
+        return value > peak.value() ? new Peak(Listings.address(destination), value) : peak;
+    }
+}

@@ -1,0 +1,138 @@
+package org.larchmq.broker.session;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.larchmq.message.Trail;
+
+/**
+ * What administrators are shown of a broker: immutable copies, safe on any thread. The HTTP API publishes these records under
+ * the names of their components. A destination is written {@code queue://NAME} or {@code topic://NAME}.
+ */
+public interface Views {
+    /**
+     * One page of a list.
+     *
+     * @param next  where the next page begins; empty after the last one
+     * @param total items on all pages; empty when counting them would mean reading them
+     */
+    record Page<T>(List<T> items, String next, Optional<Long> total) {
+        public Page {
+            items = List.copyOf(items);
+        }
+
+        /** A list that has only one page. */
+        public static <T> Page<T> of(List<T> all) {
+            return new Page<>(all, "", Optional.of((long) all.size()));
+        }
+
+        public <U> Page<U> map(Function<T, U> convert) {
+            return new Page<>(items.stream().map(convert).toList(), next, total);
+        }
+    }
+
+    /** Messages since this broker began to serve. */
+    record Counts(
+            long in, long out, long acknowledged, long redelivered, long deadLettered, long expired, long dropped) {}
+
+    /** @param oldestSeconds age of the first message that is not settled; 0 for none */
+    record DestinationView(
+            String destination,
+            long unsettled,
+            long delayed,
+            int consumers,
+            int subscriptions,
+            long oldestSeconds,
+            boolean paused,
+            boolean temporary,
+            boolean forDeadLetters,
+            Counts counts) {}
+
+    record SubscriptionView(
+            String destination,
+            String name,
+            String client,
+            boolean durable,
+            boolean shared,
+            long lag,
+            long lagSeconds,
+            int consumers,
+            String selector) {}
+
+    record ConsumerView(
+            String destination,
+            long connection,
+            String user,
+            String client,
+            int held,
+            int prefetched,
+            String selector) {}
+
+    /** @param staged messages in its open transactions */
+    record ConnectionView(
+            long id,
+            String user,
+            String client,
+            String address,
+            String version,
+            long sent,
+            int consumers,
+            int browsers,
+            int transactions,
+            long staged,
+            int temporaries) {}
+
+    /** A prepared XA branch, or a half message. */
+    record TransactionView(
+            String id, String state, long ageSeconds, String user, int sends, long consumes, int checks) {}
+
+    record ScheduledView(String id, Instant due, String destination, int sizeBytes) {}
+
+    /** A JMSXGroupID that is held or blocked. */
+    record KeyView(String name, String state, int held, int waiting, int attempts, String holder) {}
+
+    record SettingView(String name, String value, String origin) {}
+
+    /**
+     * A message that waits in a queue.
+     *
+     * @param place   names this message in its queue
+     * @param encoded the message up to its body, and the first bytes of the body
+     */
+    record StoredView(
+            String place, int deliveries, boolean held, ByteBuffer encoded, int bodyBytes, Optional<Trail> trail) {}
+
+    /** The destination that has most of something; empty with 0 when none has any. */
+    record Peak(String destination, long value) {
+        public static final Peak NONE = new Peak("", 0);
+    }
+
+    /** What only a walk over all destinations finds. Queues for dead letters do not count for the peaks. */
+    record Backlog(
+            int queues, int topics, long consumers, long unsettled, long deadLetters, Peak lag, Peak oldestSeconds) {}
+
+    record StoreView(
+            long logBytes,
+            long diskFreeBytes,
+            long diskReservedBytes,
+            boolean acceptsMessages,
+            boolean slowsSenders,
+            long memoryBytes,
+            long memoryLimitBytes) {}
+
+    /** A histogram: each upper bound is twice the one before, and the last bucket has none. */
+    record Buckets(long firstBound, List<Long> counts, long sum) {}
+
+    record Latencies(Buckets flushNanos, Buckets flushBytes, Buckets sendNanos) {}
+
+    /** The figures of a whole shard. @param undecided prepared branches and half messages */
+    record Figures(
+            Backlog backlog, Counts counts, StoreView store, long delayed, long undecided, Latencies latencies) {}
+
+    /** Writes a destination as administrators name it. */
+    static String address(boolean isTopic, String name) {
+        return (isTopic ? "topic://" : "queue://") + name;
+    }
+}

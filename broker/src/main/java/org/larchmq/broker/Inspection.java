@@ -1,0 +1,81 @@
+package org.larchmq.broker;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.larchmq.broker.access.Audit;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.cluster.member.Member;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.protocol.larch.Endpoint;
+
+/** What the administration of a server sees of a running broker. Any thread. */
+public final class Inspection {
+    private final Endpoint endpoint;
+    private final ShardLoop loop;
+    private final Supplier<ShardRuntime> serving;
+    private final Member member;
+    private final Audit audit;
+
+    /** The figures of a process, whether it leads or not. */
+    public record Vitals(
+            int connections,
+            int maxConnections,
+            long logins,
+            long refusedLogins,
+            Map<ErrorCode, Long> refusals,
+            long scrubbedBytes,
+            long damagedPlaces) {}
+
+    /**
+     * @param serving gives null while another broker serves the clients
+     * @param member  null for a broker that stands alone
+     */
+    Inspection(Endpoint endpoint, ShardLoop loop, Supplier<ShardRuntime> serving, Member member, Audit audit) {
+        this.audit = audit;
+        this.endpoint = endpoint;
+        this.loop = loop;
+        this.serving = serving;
+        this.member = member;
+    }
+
+    /** Empty while this broker does not lead its cluster. */
+    public Optional<Administrator> administrator() {
+        return Optional.ofNullable(serving.get()).map(runtime -> runtime.shard().administrator());
+    }
+
+    public Vitals vitals() {
+
+        ShardRuntime runtime = serving.get();
+        return new Vitals(
+                endpoint.connections(),
+                endpoint.maxConnections(),
+                audit.logins(AuditEvent.Result.OK),
+                audit.logins(AuditEvent.Result.REFUSED),
+                endpoint.tallies().refusals(),
+                runtime == null ? 0 : runtime.scrub().readBytes(),
+                runtime == null ? 0 : runtime.scrub().damagedPlaces());
+    }
+
+    /** Calls the leader of this broker's cluster; see {@link org.larchmq.cluster.link.Relay#call}. */
+    public CompletableFuture<byte[]> callLeader(byte[] call) {
+        return CompletableFuture.completedFuture(call)
+                .thenComposeAsync(same -> member.relay().call(member.standing().leader(), call), loop::execute);
+    }
+
+    /** Names who answers the calls of other brokers. It is called on the shard's loop. */
+    public void serveMembers(Function<byte[], CompletableFuture<byte[]>> answering) {
+        if (member != null) member.relay().serve(answering);
+    }
+
+    /** Describes the cluster in lines of name=value with tabs between them; empty for a broker that stands alone. */
+    public CompletableFuture<String> cluster() {
+        if (member == null) return CompletableFuture.completedFuture("");
+        return CompletableFuture.supplyAsync(() -> member.answer("status"), loop::execute);
+    }
+}

@@ -1,0 +1,26 @@
+# promtool test rules deploy/alerts-test.yaml: a broker is healthy for ten minutes, and then everything goes wrong.
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="larchmq"}', values: 1x10 0x30}
+      - {series: 'larchmq_check_status{check="disk"}', values: 0x10 2x30}
+      - {series: 'larchmq_check_status{check="lag"}', values: 0x10 1x30}
+      - {series: larchmq_disk_free_bytes, values: 1000x10 1000-20x30}
+      - {series: larchmq_disk_reserved_bytes, values: 100x40}
+      - {series: 'larchmq_requests_refused_total{reason="disk-full"}', values: 0x10 0+5x30}
+      - {series: larchmq_replicas_missing, values: 0x10 1x30}
+      - {series: larchmq_serving, values: 1x40}
+      - {series: larchmq_scrub_damaged_places, values: 0x10 1x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="LarchMQDown"}', value: 1}
+          - {labels: '{alertname="LarchMQCheckCritical"}', value: 1}
+          - {labels: '{alertname="LarchMQCheckWarning"}', value: 1}
+          - {labels: '{alertname="LarchMQDiskFillsUp"}', value: 1}
+          - {labels: '{alertname="LarchMQRequestsRefused"}', value: 1}
+          - {labels: '{alertname="LarchMQReplicaMissing"}', value: 1}
+          - {labels: '{alertname="LarchMQStoreDamaged"}', value: 1}

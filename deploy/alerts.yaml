@@ -1,0 +1,38 @@
+# Alerting rules for Prometheus; docs/metrics.md explains the metrics. The scrape job is expected to be called larchmq.
+groups:
+  - name: larchmq
+    rules:
+      - alert: LarchMQDown
+        expr: up{job="larchmq"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The broker does not answer. Look at its process and its log."}
+      - alert: LarchMQCheckCritical
+        expr: larchmq_check_status == 2
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "Run 'larchmq check {{ $labels.check }}' for the finding and the remedy."}
+      - alert: LarchMQCheckWarning
+        expr: larchmq_check_status == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Run 'larchmq check {{ $labels.check }}' for the finding and the remedy."}
+      - alert: LarchMQDiskFillsUp
+        expr: predict_linear(larchmq_disk_free_bytes[30m], 4 * 3600) < larchmq_disk_reserved_bytes
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "Sends will be refused within 4 hours. 'larchmq status' shows who keeps the log."}
+      - alert: LarchMQRequestsRefused
+        expr: rate(larchmq_requests_refused_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Requests keep being refused. docs/errors.md explains {{ $labels.reason }}."}
+      - alert: LarchMQReplicaMissing
+        expr: larchmq_replicas_missing > 0 and larchmq_serving == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A replica is away or behind. See 'larchmq cluster status'."}
+      - alert: LarchMQStoreDamaged
+        expr: larchmq_scrub_damaged_places > 0
+        labels: {severity: critical}
+        annotations: {summary: "The store has damaged places. The broker's log names them and the remedy."}

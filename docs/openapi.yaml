@@ -1,0 +1,3408 @@
+openapi: 3.1.0
+info:
+  title: LarchMQ administration
+  version: '1'
+security:
+- token: []
+paths:
+  /health/live:
+    get:
+      operationId: health.live
+      summary: 200 unless the broker has failed, also during recovery.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Health'
+        default:
+          $ref: '#/components/responses/Problem'
+        '503':
+          description: Not healthy.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                - $ref: '#/components/schemas/Health'
+                - $ref: '#/components/schemas/Problem'
+      security: []
+  /health/ready:
+    get:
+      operationId: health.ready
+      summary: 200 when clients are served, or sent on to a leader.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Health'
+        default:
+          $ref: '#/components/responses/Problem'
+        '503':
+          description: Not healthy.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                - $ref: '#/components/schemas/Health'
+                - $ref: '#/components/schemas/Problem'
+      security: []
+  /health/checks:
+    get:
+      operationId: health.checks
+      summary: 200 unless a check is critical.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Health'
+        default:
+          $ref: '#/components/responses/Problem'
+        '503':
+          description: Not healthy.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                - $ref: '#/components/schemas/Health'
+                - $ref: '#/components/schemas/Problem'
+      security: []
+  /metrics:
+    get:
+      operationId: metrics
+      summary: Metrics for Prometheus.
+      responses:
+        '200':
+          description: Done.
+          content:
+            text/plain:
+              schema:
+                type: string
+        default:
+          $ref: '#/components/responses/Problem'
+      security:
+      - {}
+      - token: []
+      - password: []
+      parameters:
+      - name: destination
+        in: query
+        schema:
+          type: string
+        description: A pattern such as orders.*, for the metrics of these destinations instead. Needs the role viewer.
+  /api/v1/openapi.yaml:
+    get:
+      operationId: openapi.yaml
+      summary: This contract.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/yaml:
+              schema:
+                type: string
+        default:
+          $ref: '#/components/responses/Problem'
+      security: []
+  /api/v1/login:
+    post:
+      operationId: login
+      summary: Get a token for a password, a ticket, or with an empty body for the client certificate.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Token'
+        default:
+          $ref: '#/components/responses/Problem'
+      security: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                user:
+                  description: The name of the user.
+                  type: string
+                  maxLength: 1024
+                password:
+                  description: The password.
+                  type: string
+                  maxLength: 1024
+                ticket:
+                  description: A ticket of 'console', in place of user and password.
+                  type: string
+                  maxLength: 100
+  /api/v1/logout:
+    post:
+      operationId: logout
+      summary: End the token of this request.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+        default:
+          $ref: '#/components/responses/Problem'
+  /api/v1/overview:
+    get:
+      operationId: overview
+      summary: Show the state of the broker, its totals and its checks.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Overview'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/status:
+    get:
+      operationId: status
+      summary: Show how much of each limit is used, and who keeps the log.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Status'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/check:
+    get:
+      operationId: check
+      summary: Run the health checks.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Check'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: name
+        in: query
+        required: false
+        schema:
+          description: The check; all if not given.
+          type: string
+          enum:
+          - ready
+          - disk
+          - memory
+          - certificate
+          - dead-letters
+          - lag
+          - oldest
+          - connections
+  /api/v1/history:
+    get:
+      operationId: history
+      summary: Show the rates of the last hour; of a destination, since they were first asked for.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Sample'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+  /api/v1/settings:
+    get:
+      operationId: settings
+      summary: List the settings that the broker runs with, and where each comes from.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Setting'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/reload:
+    post:
+      operationId: reload
+      summary: Read the configuration again, check all of it, and say what needs a restart.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties: {}
+  /api/v1/logs/level:
+    post:
+      operationId: logs.level
+      summary: Change the level of the broker's log until it restarts.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - level
+              properties:
+                level:
+                  description: The lowest level that is logged.
+                  type: string
+                  enum:
+                  - debug
+                  - info
+                  - warn
+                  - error
+  /api/v1/destination/list:
+    get:
+      operationId: destination.list
+      summary: List queues and topics with their figures.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Destination'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: search
+        in: query
+        required: false
+        schema:
+          description: Only names that contain this text.
+          type: string
+          maxLength: 8192
+      - name: kind
+        in: query
+        required: false
+        schema:
+          description: Only this kind.
+          type: string
+          enum:
+          - queue
+          - topic
+      - name: sort
+        in: query
+        required: false
+        schema:
+          description: The order; highest figures first.
+          type: string
+          enum:
+          - name
+          - unsettled
+          - delayed
+          - consumers
+          - in
+          - out
+          default: name
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/destination/show:
+    get:
+      operationId: destination.show
+      summary: Show the figures and settings of a destination.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DestinationDetails'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer, or manage on the destination.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+  /api/v1/destination/create:
+    post:
+      operationId: destination.create
+      summary: Create a queue or topic, unless it exists.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or create on the destination.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+  /api/v1/destination/delete:
+    post:
+      operationId: destination.delete
+      summary: Delete a destination that nobody uses, with its messages.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or delete on the destination.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/destination/pause:
+    post:
+      operationId: destination.pause
+      summary: Stop delivery to its consumers; senders go on.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or manage on the destination.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+  /api/v1/destination/resume:
+    post:
+      operationId: destination.resume
+      summary: Let its consumers receive again.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or manage on the destination.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+  /api/v1/destination/set:
+    post:
+      operationId: destination.set
+      summary: Set something; it holds from the next message on, and after restarts.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              - setting
+              - value
+              properties:
+                destination:
+                  description: A name or a pattern such as queue://orders.>, with * for one word and > for the rest.
+                  type: string
+                  maxLength: 8192
+                setting:
+                  description: Such as redelivery.maxDeliveries.
+                  type: string
+                  maxLength: 100
+                value:
+                  description: As in the configuration file.
+                  type: string
+                  maxLength: 1024
+  /api/v1/destination/unset:
+    post:
+      operationId: destination.unset
+      summary: Take back what was set at run time.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              properties:
+                destination:
+                  description: A name or a pattern such as queue://orders.>, with * for one word and > for the rest.
+                  type: string
+                  maxLength: 8192
+                setting:
+                  description: The setting; all if not given.
+                  type: string
+                  maxLength: 100
+  /api/v1/destination/settings:
+    get:
+      operationId: destination.settings
+      summary: List what was set at run time, or all settings for one name.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Setting'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/message/browse:
+    get:
+      operationId: message.browse
+      summary: List the messages of a queue in the order of delivery, without taking them.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Message'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of the queue.
+          type: string
+          maxLength: 8192
+      - name: selector
+        in: query
+        required: false
+        schema:
+          description: Only messages that match this JMS selector.
+          type: string
+          maxLength: 8192
+      - name: origin
+        in: query
+        required: false
+        schema:
+          description: Only messages that were taken out of this destination.
+          type: string
+          maxLength: 8192
+      - name: about
+        in: query
+        required: false
+        schema:
+          description: Only dead letters with this text in their reason or cause.
+          type: string
+          maxLength: 8192
+      - name: last
+        in: query
+        required: false
+        schema:
+          description: Begin one page before the end of the queue.
+          type: boolean
+      - name: since
+        in: query
+        required: false
+        schema:
+          description: Begin with the messages sent at this time.
+          type: string
+          format: date-time
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/message/show:
+    get:
+      operationId: message.show
+      summary: Show a message with the first 64 KiB of its body.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MessageDetails'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of the queue.
+          type: string
+          maxLength: 8192
+      - name: place
+        in: query
+        required: true
+        schema:
+          description: One message, by the place that browse shows.
+          type: string
+          maxLength: 8192
+  /api/v1/message/body:
+    get:
+      operationId: message.body
+      summary: Download the body of a message.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BodyPart'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of the queue.
+          type: string
+          maxLength: 8192
+      - name: place
+        in: query
+        required: true
+        schema:
+          description: One message, by the place that browse shows.
+          type: string
+          maxLength: 8192
+      - name: part
+        in: query
+        required: false
+        schema:
+          description: Which part, from 0.
+          type: integer
+          minimum: 0
+          maximum: 2147483647
+          default: 0
+  /api/v1/message/send:
+    post:
+      operationId: message.send
+      summary: Send a persistent text message.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or send on the destination.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              - text
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+                text:
+                  description: The body.
+                  type: string
+                  maxLength: 131072
+                properties:
+                  description: Properties of the message.
+                  type: object
+                  maxProperties: 250
+                priority:
+                  description: The JMS priority.
+                  type: integer
+                  minimum: 0
+                  maximum: 9
+                  default: 4
+  /api/v1/message/dead:
+    get:
+      operationId: message.dead
+      summary: Count the dead letters of all queues by origin and cause.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeadLetters'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: reveals
+      parameters: []
+  /api/v1/destination/purge:
+    post:
+      operationId: destination.purge
+      summary: Delete all messages that wait in a queue; held and delayed ones stay.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or manage on the queue.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              properties:
+                queue:
+                  description: The name of the queue.
+                  type: string
+                  maxLength: 8192
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 50000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/message/delete:
+    post:
+      operationId: message.delete
+      summary: Delete the messages of a queue that match.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or consume on the queue.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              properties:
+                queue:
+                  description: The name of the queue.
+                  type: string
+                  maxLength: 8192
+                selector:
+                  description: Only messages that match this JMS selector.
+                  type: string
+                  maxLength: 8192
+                origin:
+                  description: Only messages that were taken out of this destination.
+                  type: string
+                  maxLength: 8192
+                about:
+                  description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                place:
+                  description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 50000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/message/move:
+    post:
+      operationId: message.move
+      summary: Move messages to another queue.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or consume on the queue and send on the target.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              - target
+              properties:
+                queue:
+                  description: The name of the queue.
+                  type: string
+                  maxLength: 8192
+                target:
+                  description: The queue that they go to; it must exist.
+                  type: string
+                  maxLength: 8192
+                selector:
+                  description: Only messages that match this JMS selector.
+                  type: string
+                  maxLength: 8192
+                origin:
+                  description: Only messages that were taken out of this destination.
+                  type: string
+                  maxLength: 8192
+                about:
+                  description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                place:
+                  description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 2000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/message/copy:
+    post:
+      operationId: message.copy
+      summary: Copy messages to another queue, with their JMSMessageID.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue and send on the target.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              - target
+              properties:
+                queue:
+                  description: The name of the queue.
+                  type: string
+                  maxLength: 8192
+                target:
+                  description: The queue that they go to; it must exist.
+                  type: string
+                  maxLength: 8192
+                selector:
+                  description: Only messages that match this JMS selector.
+                  type: string
+                  maxLength: 8192
+                origin:
+                  description: Only messages that were taken out of this destination.
+                  type: string
+                  maxLength: 8192
+                about:
+                  description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                place:
+                  description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 2000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/message/redrive:
+    post:
+      operationId: message.redrive
+      summary: Bring dead letters back to the queue or subscription that gave them up.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              properties:
+                queue:
+                  description: The name of the queue.
+                  type: string
+                  maxLength: 8192
+                selector:
+                  description: Only messages that match this JMS selector.
+                  type: string
+                  maxLength: 8192
+                origin:
+                  description: Only messages that were taken out of this destination.
+                  type: string
+                  maxLength: 8192
+                about:
+                  description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                place:
+                  description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 2000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/job/list:
+    get:
+      operationId: job.list
+      summary: List the last 100 jobs.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Job'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/job/show:
+    get:
+      operationId: job.show
+      summary: Show how far a job has come; of another user, this needs the role viewer.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Job'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reads
+      parameters:
+      - name: id
+        in: query
+        required: true
+        schema:
+          description: The number of the job.
+          type: integer
+          minimum: 1
+          maximum: 999999999999
+      - name: wait
+        in: query
+        required: false
+        schema:
+          description: Seconds to wait for its end.
+          type: integer
+          minimum: 0
+          maximum: 10
+          default: 0
+  /api/v1/job/cancel:
+    post:
+      operationId: job.cancel
+      summary: End a job; of another user, this needs the role operator.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              properties:
+                id:
+                  description: The number of the job.
+                  type: integer
+                  minimum: 1
+                  maximum: 999999999999
+  /api/v1/subscription/list:
+    get:
+      operationId: subscription.list
+      summary: List subscriptions of topics, the one that lags most first.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Subscription'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only those of this queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/subscription/delete:
+    post:
+      operationId: subscription.delete
+      summary: Delete a durable subscription without consumers, and its messages.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - name
+              properties:
+                name:
+                  description: The name of the subscription.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id that it belongs to, if any.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/consumer/list:
+    get:
+      operationId: consumer.list
+      summary: List consumers with what each holds.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Consumer'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only those of this queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: connection
+        in: query
+        required: false
+        schema:
+          description: Only those of this connection.
+          type: integer
+          minimum: 1
+          maximum: 999999999999
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/connection/list:
+    get:
+      operationId: connection.list
+      summary: List the connections of messaging clients.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Connection'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: search
+        in: query
+        required: false
+        schema:
+          description: Only those with this text in user, client id or address.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/connection/show:
+    get:
+      operationId: connection.show
+      summary: Show a connection and its consumers.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ConnectionDetails'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: id
+        in: query
+        required: true
+        schema:
+          description: The number of the connection.
+          type: integer
+          minimum: 1
+          maximum: 999999999999
+  /api/v1/connection/close:
+    post:
+      operationId: connection.close
+      summary: Close a connection; what it holds is delivered again.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              properties:
+                id:
+                  description: The number of the connection.
+                  type: integer
+                  minimum: 1
+                  maximum: 999999999999
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/schedule/list:
+    get:
+      operationId: schedule.list
+      summary: List messages whose delivery time has not come, the earliest first.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Scheduled'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only messages to this queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: from
+        in: query
+        required: false
+        schema:
+          description: Only messages due at this time or later.
+          type: string
+          format: date-time
+      - name: before
+        in: query
+        required: false
+        schema:
+          description: Only messages due before this time.
+          type: string
+          format: date-time
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/schedule/cancel:
+    post:
+      operationId: schedule.cancel
+      summary: Cancel one delayed message, or all that match.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                id:
+                  description: The JMSMessageID.
+                  type: string
+                  maxLength: 8192
+                destination:
+                  description: Only messages to this queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+                from:
+                  description: Only messages due at this time or later.
+                  type: string
+                  format: date-time
+                before:
+                  description: Only messages due before this time.
+                  type: string
+                  format: date-time
+                rate:
+                  description: Messages per second at most.
+                  type: integer
+                  minimum: 1
+                  maximum: 1000000
+                  default: 50000
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/schedule/move:
+    post:
+      operationId: schedule.move
+      summary: Give a delayed message another delivery time.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              - due
+              properties:
+                id:
+                  description: The JMSMessageID.
+                  type: string
+                  maxLength: 8192
+                due:
+                  description: The new delivery time, such as 2030-01-31T08:00:00Z.
+                  type: string
+                  format: date-time
+  /api/v1/transactions/list:
+    get:
+      operationId: transactions.list
+      summary: List prepared XA branches and undecided half messages.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Transaction'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/transactions/commit:
+    post:
+      operationId: transactions.commit
+      summary: Commit in place of a transaction manager or sender that will not return.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              properties:
+                id:
+                  description: The branch or half message, as list shows it.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/transactions/rollback:
+    post:
+      operationId: transactions.rollback
+      summary: Roll back in place of a transaction manager or sender that will not return.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              properties:
+                id:
+                  description: The branch or half message, as list shows it.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/transactions/forget:
+    post:
+      operationId: transactions.forget
+      summary: Forget a branch that was decided by hand.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              properties:
+                id:
+                  description: The branch or half message, as list shows it.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/keys/list:
+    get:
+      operationId: keys.list
+      summary: List the keys (JMSXGroupID) that consumers hold or that wait after a failure.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Key'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of the queue; with a client id, of a subscription.
+          type: string
+          maxLength: 8192
+      - name: client
+        in: query
+        required: false
+        schema:
+          description: The client id of the subscription; empty for none.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/keys/retry:
+    post:
+      operationId: keys.retry
+      summary: Try the first message of a waiting key again now.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              - key
+              properties:
+                queue:
+                  description: The name of the queue; with a client id, of a subscription.
+                  type: string
+                  maxLength: 8192
+                key:
+                  description: The JMSXGroupID.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription; empty for none.
+                  type: string
+                  maxLength: 8192
+  /api/v1/keys/deadletter:
+    post:
+      operationId: keys.deadletter
+      summary: Give up the first message of a waiting key, so that the key goes on.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - queue
+              - key
+              properties:
+                queue:
+                  description: The name of the queue; with a client id, of a subscription.
+                  type: string
+                  maxLength: 8192
+                key:
+                  description: The JMSXGroupID.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription; empty for none.
+                  type: string
+                  maxLength: 8192
+  /api/v1/whoami:
+    get:
+      operationId: whoami
+      summary: Show who you are, and what your role allows.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Identity'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reads
+      parameters: []
+  /api/v1/console:
+    post:
+      operationId: console
+      summary: Make a ticket that logs you in once, within 60 seconds.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Token'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties: {}
+  /api/v1/user/list:
+    get:
+      operationId: user.list
+      summary: List users.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/User'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/user/set:
+    post:
+      operationId: user.set
+      summary: Add a user, or change what is given of one.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - user
+              properties:
+                user:
+                  description: The name of the user.
+                  type: string
+                  maxLength: 8192
+                password:
+                  description: The new password.
+                  type: string
+                  maxLength: 1024
+                roles:
+                  description: All roles that the user is to have.
+                  type: array
+                  maxItems: 250
+                  items:
+                    type: string
+                limits:
+                  description: Limits to change, such as connections; 0 removes one.
+                  type: object
+                  maxProperties: 250
+  /api/v1/user/remove:
+    post:
+      operationId: user.remove
+      summary: Remove a user.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - user
+              properties:
+                user:
+                  description: The name of the user.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/role/list:
+    get:
+      operationId: role.list
+      summary: List roles.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Role'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/role/add:
+    post:
+      operationId: role.add
+      summary: Add a role without permissions.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - role
+              properties:
+                role:
+                  description: The name of the role.
+                  type: string
+                  maxLength: 8192
+  /api/v1/role/remove:
+    post:
+      operationId: role.remove
+      summary: Remove a role that no user has.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - role
+              properties:
+                role:
+                  description: The name of the role.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
+  /api/v1/permission/list:
+    get:
+      operationId: permission.list
+      summary: List the permissions of all roles.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Grant'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/permission/grant:
+    post:
+      operationId: permission.grant
+      summary: Give a role permissions on destinations.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - role
+              - permissions
+              - pattern
+              properties:
+                role:
+                  description: The name of the role.
+                  type: string
+                  maxLength: 8192
+                permissions:
+                  description: Such as send,consume; or all.
+                  type: string
+                  maxLength: 8192
+                pattern:
+                  description: Such as orders.#
+                  type: string
+                  maxLength: 8192
+  /api/v1/permission/revoke:
+    post:
+      operationId: permission.revoke
+      summary: Take permissions away from a role.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - role
+              - permissions
+              - pattern
+              properties:
+                role:
+                  description: The name of the role.
+                  type: string
+                  maxLength: 8192
+                permissions:
+                  description: Such as send,consume; or all.
+                  type: string
+                  maxLength: 8192
+                pattern:
+                  description: Such as orders.#
+                  type: string
+                  maxLength: 8192
+  /api/v1/permission/test:
+    get:
+      operationId: permission.test
+      summary: Say whether a user may do something, and which rule decides.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Verdict'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: user
+        in: query
+        required: true
+        schema:
+          description: The name of the user.
+          type: string
+          maxLength: 8192
+      - name: permission
+        in: query
+        required: true
+        schema:
+          description: What the user wants to do.
+          type: string
+          enum:
+          - send
+          - consume
+          - browse
+          - create
+          - delete
+          - manage
+      - name: destination
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: loopback
+        in: query
+        required: false
+        schema:
+          description: The client runs on the broker's machine.
+          type: boolean
+  /api/v1/audit:
+    get:
+      operationId: audit
+      summary: List the events of this broker's audit file, the newest first.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Audit'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: search
+        in: query
+        required: false
+        schema:
+          description: Only events that contain this text.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+components:
+  securitySchemes:
+    token:
+      type: http
+      scheme: bearer
+    password:
+      type: http
+      scheme: basic
+  responses:
+    Problem:
+      description: What happened, and what to do now.
+      content:
+        application/json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+  schemas:
+    Audit:
+      type: object
+      additionalProperties: false
+      required:
+      - time
+      - user
+      - address
+      - via
+      - action
+      - target
+      - count
+      - result
+      - detail
+      properties:
+        time:
+          type: string
+        user:
+          type: string
+        address:
+          type: string
+        via:
+          type: string
+        action:
+          type: string
+        target:
+          type: string
+        count:
+          type: integer
+          format: int64
+        result:
+          type: string
+        detail:
+          type: string
+    Backlog:
+      type: object
+      additionalProperties: false
+      required:
+      - queues
+      - topics
+      - consumers
+      - unsettled
+      - deadLetters
+      - lag
+      - oldestSeconds
+      properties:
+        queues:
+          type: integer
+        topics:
+          type: integer
+        consumers:
+          type: integer
+          format: int64
+        unsettled:
+          type: integer
+          format: int64
+        deadLetters:
+          type: integer
+          format: int64
+        lag:
+          $ref: '#/components/schemas/Peak'
+        oldestSeconds:
+          $ref: '#/components/schemas/Peak'
+    BodyPart:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - bodyBytes
+      - base64
+      properties:
+        id:
+          type: string
+        bodyBytes:
+          type: integer
+        base64:
+          type: string
+          contentEncoding: base64
+    Budget:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - used
+      - limit
+      - unit
+      - from
+      properties:
+        name:
+          type: string
+        used:
+          type: integer
+          format: int64
+        limit:
+          type: integer
+          format: int64
+        unit:
+          type: string
+        from:
+          type: string
+    Check:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - status
+      - detail
+      - remedy
+      properties:
+        name:
+          type: string
+          enum:
+          - ready
+          - disk
+          - memory
+          - certificate
+          - dead-letters
+          - lag
+          - oldest
+          - connections
+        status:
+          type: string
+          enum:
+          - ok
+          - warning
+          - critical
+        detail:
+          type: string
+        remedy:
+          type: string
+    Cluster:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - leader
+      - problem
+      - brokers
+      properties:
+        name:
+          type: string
+        leader:
+          type: string
+        problem:
+          type: string
+        brokers:
+          type: array
+          items:
+            $ref: '#/components/schemas/Member'
+    Connection:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - user
+      - client
+      - address
+      - version
+      - sent
+      - consumers
+      - browsers
+      - transactions
+      - staged
+      - temporaries
+      properties:
+        id:
+          type: integer
+          format: int64
+        user:
+          type: string
+        client:
+          type: string
+        address:
+          type: string
+        version:
+          type: string
+        sent:
+          type: integer
+          format: int64
+        consumers:
+          type: integer
+        browsers:
+          type: integer
+        transactions:
+          type: integer
+        staged:
+          type: integer
+          format: int64
+        temporaries:
+          type: integer
+    ConnectionDetails:
+      type: object
+      additionalProperties: false
+      required:
+      - connection
+      - consumers
+      properties:
+        connection:
+          $ref: '#/components/schemas/Connection'
+        consumers:
+          type: array
+          items:
+            $ref: '#/components/schemas/Consumer'
+    Consumer:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - connection
+      - user
+      - client
+      - held
+      - prefetched
+      - selector
+      properties:
+        destination:
+          type: string
+        connection:
+          type: integer
+          format: int64
+        user:
+          type: string
+        client:
+          type: string
+        held:
+          type: integer
+        prefetched:
+          type: integer
+        selector:
+          type: string
+    Counts:
+      type: object
+      additionalProperties: false
+      required:
+      - in
+      - out
+      - acknowledged
+      - redelivered
+      - deadLettered
+      - expired
+      - dropped
+      properties:
+        in:
+          type: integer
+          format: int64
+        out:
+          type: integer
+          format: int64
+        acknowledged:
+          type: integer
+          format: int64
+        redelivered:
+          type: integer
+          format: int64
+        deadLettered:
+          type: integer
+          format: int64
+        expired:
+          type: integer
+          format: int64
+        dropped:
+          type: integer
+          format: int64
+    DeadGroup:
+      type: object
+      additionalProperties: false
+      required:
+      - queue
+      - origin
+      - messages
+      - reason
+      - cause
+      properties:
+        queue:
+          type: string
+        origin:
+          type: string
+        messages:
+          type: integer
+          format: int64
+        reason:
+          type: string
+        cause:
+          type: string
+    DeadLetters:
+      type: object
+      additionalProperties: false
+      required:
+      - messages
+      - grouped
+      - groups
+      properties:
+        messages:
+          type: integer
+          format: int64
+        grouped:
+          type: integer
+          format: int64
+        groups:
+          type: array
+          items:
+            $ref: '#/components/schemas/DeadGroup'
+    Destination:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - unsettled
+      - delayed
+      - consumers
+      - subscriptions
+      - oldestSeconds
+      - paused
+      - temporary
+      - forDeadLetters
+      - counts
+      properties:
+        destination:
+          type: string
+        unsettled:
+          type: integer
+          format: int64
+        delayed:
+          type: integer
+          format: int64
+        consumers:
+          type: integer
+        subscriptions:
+          type: integer
+        oldestSeconds:
+          type: integer
+          format: int64
+        paused:
+          type: boolean
+        temporary:
+          type: boolean
+        forDeadLetters:
+          type: boolean
+        counts:
+          $ref: '#/components/schemas/Counts'
+    DestinationDetails:
+      type: object
+      additionalProperties: false
+      required:
+      - figures
+      - settings
+      properties:
+        figures:
+          $ref: '#/components/schemas/Destination'
+        settings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Setting'
+    Grant:
+      type: object
+      additionalProperties: false
+      required:
+      - role
+      - permissions
+      - pattern
+      properties:
+        role:
+          type: string
+        permissions:
+          type: string
+        pattern:
+          type: string
+    Health:
+      type: object
+      additionalProperties: false
+      required:
+      - status
+      - checks
+      properties:
+        status:
+          type: string
+          enum:
+          - ok
+          - warning
+          - critical
+        checks:
+          type: object
+          additionalProperties:
+            type: string
+            enum:
+            - ok
+            - warning
+            - critical
+    Holder:
+      type: object
+      additionalProperties: false
+      required:
+      - kind
+      - name
+      - messages
+      - bytes
+      properties:
+        kind:
+          type: string
+          enum:
+          - queue
+          - subscription
+          - delayed
+          - transaction
+          - branch
+          - half
+        name:
+          type: string
+        messages:
+          type: integer
+          format: int64
+        bytes:
+          type: integer
+          format: int64
+    Identity:
+      type: object
+      additionalProperties: false
+      required:
+      - user
+      - role
+      - operations
+      properties:
+        user:
+          type: string
+        role:
+          type: string
+          enum:
+          - none
+          - viewer
+          - operator
+          - admin
+        operations:
+          type: array
+          items:
+            type: string
+    Job:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - what
+      - state
+      - done
+      - inDoubt
+      - atMost
+      - held
+      - failed
+      - perSecond
+      - user
+      - started
+      - problem
+      properties:
+        id:
+          type: integer
+          format: int64
+        what:
+          type: string
+        state:
+          type: string
+          enum:
+          - running
+          - done
+          - cancelled
+          - failed
+          - interrupted
+        done:
+          type: integer
+          format: int64
+        inDoubt:
+          type: integer
+          format: int64
+        atMost:
+          type: integer
+          format: int64
+        held:
+          type: integer
+          format: int64
+        failed:
+          type: integer
+          format: int64
+        perSecond:
+          type: integer
+          format: int64
+        user:
+          type: string
+        started:
+          type: string
+          format: date-time
+        problem:
+          type: string
+    Key:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - state
+      - held
+      - waiting
+      - attempts
+      - holder
+      properties:
+        name:
+          type: string
+        state:
+          type: string
+        held:
+          type: integer
+        waiting:
+          type: integer
+        attempts:
+          type: integer
+        holder:
+          type: string
+    Member:
+      type: object
+      additionalProperties: false
+      required:
+      - broker
+      - role
+      - state
+      - clients
+      - version
+      - behindBytes
+      properties:
+        broker:
+          type: string
+        role:
+          type: string
+        state:
+          type: string
+        clients:
+          type: string
+        version:
+          type: string
+        behindBytes:
+          type: integer
+          format: int64
+    Message:
+      type: object
+      additionalProperties: false
+      required:
+      - place
+      - id
+      - priority
+      - deliveries
+      - held
+      - type
+      - bodyBytes
+      - preview
+      properties:
+        place:
+          type: string
+        id:
+          type: string
+        sent:
+          type: string
+          format: date-time
+        priority:
+          type: integer
+        deliveries:
+          type: integer
+        held:
+          type: boolean
+        type:
+          type: string
+        bodyBytes:
+          type: integer
+        preview:
+          type: string
+        trail:
+          $ref: '#/components/schemas/Trail'
+    MessageDetails:
+      type: object
+      additionalProperties: false
+      required:
+      - message
+      - headers
+      - properties
+      - base64
+      - cut
+      properties:
+        message:
+          $ref: '#/components/schemas/Message'
+        headers:
+          type: object
+          additionalProperties: {}
+        properties:
+          type: object
+          additionalProperties: {}
+        text:
+          type: string
+        base64:
+          type: string
+          contentEncoding: base64
+        cut:
+          type: boolean
+    Outcome:
+      type: object
+      additionalProperties: false
+      required:
+      - summary
+      - count
+      - sample
+      properties:
+        summary:
+          type: string
+        count:
+          type: integer
+          format: int64
+        sample:
+          type: array
+          items:
+            $ref: '#/components/schemas/Message'
+        job:
+          $ref: '#/components/schemas/Job'
+    Overview:
+      type: object
+      additionalProperties: false
+      required:
+      - summary
+      - phase
+      - version
+      - started
+      - connections
+      - checks
+      properties:
+        summary:
+          type: string
+        phase:
+          type: string
+          enum:
+          - recovering
+          - serving
+          - following
+          - stopping
+        version:
+          type: string
+        started:
+          type: string
+          format: date-time
+        recoveredPercent:
+          type: integer
+        connections:
+          type: integer
+        backlog:
+          $ref: '#/components/schemas/Backlog'
+        counts:
+          $ref: '#/components/schemas/Counts'
+        store:
+          $ref: '#/components/schemas/Store'
+        cluster:
+          $ref: '#/components/schemas/Cluster'
+        checks:
+          type: array
+          items:
+            $ref: '#/components/schemas/Check'
+    Peak:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - value
+      properties:
+        destination:
+          type: string
+        value:
+          type: integer
+          format: int64
+    Problem:
+      type: object
+      additionalProperties: false
+      required:
+      - status
+      - code
+      - message
+      - remedy
+      properties:
+        status:
+          type: integer
+        code:
+          type: string
+          enum:
+          - bad-request
+          - unauthenticated
+          - forbidden
+          - not-found
+          - wrong-method
+          - in-use
+          - conflict
+          - too-large
+          - too-many
+          - internal
+          - not-ready
+          - not-leader
+          - no-answer
+          - no-room
+        message:
+          type: string
+        remedy:
+          type: string
+    Role:
+      type: object
+      additionalProperties: false
+      required:
+      - role
+      - builtIn
+      - rules
+      properties:
+        role:
+          type: string
+        builtIn:
+          type: boolean
+        rules:
+          type: integer
+    Sample:
+      type: object
+      additionalProperties: false
+      required:
+      - at
+      - inPerSecond
+      - outPerSecond
+      - unsettled
+      properties:
+        at:
+          type: string
+          format: date-time
+        inPerSecond:
+          type: number
+        outPerSecond:
+          type: number
+        unsettled:
+          type: integer
+          format: int64
+    Scheduled:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - due
+      - destination
+      - sizeBytes
+      properties:
+        id:
+          type: string
+        due:
+          type: string
+          format: date-time
+        destination:
+          type: string
+        sizeBytes:
+          type: integer
+    Setting:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - value
+      - origin
+      properties:
+        name:
+          type: string
+        value:
+          type: string
+        origin:
+          type: string
+    Status:
+      type: object
+      additionalProperties: false
+      required:
+      - process
+      - listening
+      - started
+      - flush
+      - damageCheck
+      - logBytes
+      - unsettledBytes
+      - limits
+      - keptBy
+      properties:
+        process:
+          type: integer
+          format: int64
+        listening:
+          type: string
+        started:
+          type: string
+          format: date-time
+        flush:
+          type: string
+          enum:
+          - sync
+          - async
+        damageCheck:
+          type: string
+        logBytes:
+          type: integer
+          format: int64
+        unsettledBytes:
+          type: integer
+          format: int64
+        limits:
+          type: array
+          items:
+            $ref: '#/components/schemas/Budget'
+        keptBy:
+          type: array
+          items:
+            $ref: '#/components/schemas/Holder'
+    Store:
+      type: object
+      additionalProperties: false
+      required:
+      - logBytes
+      - diskFreeBytes
+      - diskReservedBytes
+      - acceptsMessages
+      - slowsSenders
+      - memoryBytes
+      - memoryLimitBytes
+      properties:
+        logBytes:
+          type: integer
+          format: int64
+        diskFreeBytes:
+          type: integer
+          format: int64
+        diskReservedBytes:
+          type: integer
+          format: int64
+        acceptsMessages:
+          type: boolean
+        slowsSenders:
+          type: boolean
+        memoryBytes:
+          type: integer
+          format: int64
+        memoryLimitBytes:
+          type: integer
+          format: int64
+    Subscription:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - name
+      - client
+      - durable
+      - shared
+      - lag
+      - lagSeconds
+      - consumers
+      - selector
+      properties:
+        destination:
+          type: string
+        name:
+          type: string
+        client:
+          type: string
+        durable:
+          type: boolean
+        shared:
+          type: boolean
+        lag:
+          type: integer
+          format: int64
+        lagSeconds:
+          type: integer
+          format: int64
+        consumers:
+          type: integer
+        selector:
+          type: string
+    Token:
+      type: object
+      additionalProperties: false
+      required:
+      - token
+      - validSeconds
+      properties:
+        token:
+          type: string
+        validSeconds:
+          type: integer
+          format: int64
+    Trail:
+      type: object
+      additionalProperties: false
+      required:
+      - origin
+      - subscription
+      - reason
+      - cause
+      - attempts
+      - consumer
+      - redriven
+      properties:
+        origin:
+          type: string
+        subscription:
+          type: string
+        reason:
+          type: string
+        cause:
+          type: string
+        attempts:
+          type: integer
+        at:
+          type: string
+          format: date-time
+        consumer:
+          type: string
+        redriven:
+          type: integer
+    Transaction:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - state
+      - ageSeconds
+      - user
+      - sends
+      - consumes
+      - checks
+      properties:
+        id:
+          type: string
+        state:
+          type: string
+        ageSeconds:
+          type: integer
+          format: int64
+        user:
+          type: string
+        sends:
+          type: integer
+        consumes:
+          type: integer
+          format: int64
+        checks:
+          type: integer
+    User:
+      type: object
+      additionalProperties: false
+      required:
+      - user
+      - roles
+      - hasPassword
+      - limits
+      properties:
+        user:
+          type: string
+        roles:
+          type: array
+          items:
+            type: string
+        hasPassword:
+          type: boolean
+        limits:
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+    Verdict:
+      type: object
+      additionalProperties: false
+      required:
+      - allowed
+      - reason
+      properties:
+        allowed:
+          type: boolean
+        reason:
+          type: string

@@ -1,0 +1,159 @@
+package org.larchmq.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.jms.*;
+import jakarta.jms.Destination;
+import jakarta.jms.Message;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Hashtable;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import javax.naming.Context;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Words;
+import org.larchmq.server.process.RunningBroker;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code larchmq send} and {@code larchmq receive}: a JMS client like any other, for shells and for trying a connection out. */
+final class ClientCommands {
+    private ClientCommands() {}
+
+    private abstract static class Connected implements Callable<Integer> {
+        @Spec
+        CommandSpec spec;
+
+        @Parameters(index = "0", paramLabel = "DESTINATION", description = "The name of a queue, or topic://NAME.")
+        private String destination;
+
+        @Option(
+                names = "--url",
+                paramLabel = "URL",
+                description = "The broker's messaging address; tcp://127.0.0.1:5680 if not given.")
+        private String url = "tcp://127.0.0.1:5680";
+
+        @Option(
+                names = "--user",
+                paramLabel = "USER",
+                description = "Who logs in; the password is asked for, or taken from LARCHMQ_PASSWORD.")
+        private String user;
+
+        @Option(
+                names = "--data",
+                paramLabel = "DIR",
+                description = "The broker's data directory, in place of --url and --user.")
+        private Path directory;
+
+        @Override
+        public final Integer call() throws IOException, NamingException, JMSException {
+            Address address = Address.parse(destination);
+            try (JMSContext context = connect()) {
+                return run(
+                        context,
+                        address.isTopic() ? context.createTopic(address.name()) : context.createQueue(address.name()));
+            }
+        }
+
+        private JMSContext connect() throws IOException, NamingException {
+            RunningBroker local = directory == null ? null : BrokerTarget.in(directory);
+            var environment = Map.of(
+                    Context.INITIAL_CONTEXT_FACTORY,
+                    "org.larchmq.jms.LarchInitialContextFactory",
+                    Context.PROVIDER_URL,
+                    local == null ? url : local.address());
+            var factory =
+                    (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
+            if (local != null)
+                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
+            if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
+            return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
+        }
+
+        abstract int run(JMSContext context, Destination destination) throws IOException, JMSException;
+    }
+
+    @Command(name = "send", description = "Send text messages as a JMS client.", mixinStandardHelpOptions = true)
+    static final class Send extends Connected {
+        @Parameters(
+                index = "1..*",
+                paramLabel = "TEXT",
+                description = "The bodies; the lines of standard input if not given.")
+        private List<String> texts;
+
+        @Option(names = "--properties", paramLabel = "NAME=VALUE", description = "A string property; may be repeated.")
+        private Map<String, String> properties = new HashMap<>();
+
+        @Override
+        int run(JMSContext context, Destination destination) {
+            JMSProducer producer = context.createProducer();
+            properties.forEach(producer::setProperty);
+            Iterator<String> bodies = texts != null
+                    ? texts.iterator()
+                    : new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                            .lines()
+                            .iterator();
+            long sent = 0;
+            try {
+                for (; bodies.hasNext(); sent++) producer.send(destination, bodies.next());
+            } finally {
+                spec.commandLine().getOut().println("Sent " + Words.count(sent, "message"));
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    @Command(
+            name = "receive",
+            description = "Take text messages as a JMS client, and print them.",
+            mixinStandardHelpOptions = true)
+    static final class Receive extends Connected {
+        @Option(names = "--count", paramLabel = "N", description = "How many; 1 if not given.")
+        private String count = "1";
+
+        @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for each; 5 if not given.")
+        private String timeout = "5";
+
+        @Option(names = "--selector", paramLabel = "SELECTOR", description = "Only messages that match.")
+        private String selector;
+
+        /** A message is acknowledged only when it was printed. */
+        @Override
+        int run(JMSContext context, Destination destination) throws IOException, JMSException {
+            int seconds = Numbers.atLeastOne("--timeout", timeout);
+            PrintWriter out = spec.commandLine().getOut();
+            JMSConsumer consumer = context.createConsumer(destination, selector);
+            for (int left = Numbers.atLeastOne("--count", count); left > 0; left--) {
+                Message message = consumer.receive(1000L * seconds);
+                if (message == null)
+                    throw new IOException(
+                            "no message came within " + seconds + " s. Remedy: raise --timeout, or lower --count");
+                if (!(message instanceof TextMessage text)) {
+                    throw new IOException(
+                            message.getJMSMessageID()
+                                    + " is no text message, and was given back. Remedy: look at it with 'larchmq message browse'");
+                }
+                String body = Objects.requireNonNullElse(text.getText(), "");
+                out.println(System.console() == null ? body : Tables.printable(body));
+                if (out.checkError() || System.out.checkError())
+                    throw new IOException("standard output is closed; the last message was given back");
+                message.acknowledge();
+            }
+            return ExitCodes.OK;
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.larchmq.server.json.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code larchmq context}. */
+@Command(
+        name = "context",
+        description = "Name brokers on other machines, and log in to them.",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND")
+final class ContextCommand {
+    @Spec
+    private CommandSpec spec;
+
+    @Command(
+            name = "add",
+            description =
+                    "Log in to a broker, and make it the current one. The password is asked for, or taken from LARCHMQ_PASSWORD.",
+            mixinStandardHelpOptions = true)
+    void add(
+            @Parameters(paramLabel = "NAME", description = "Your name for the broker.") String name,
+            @Option(
+                            names = "--url",
+                            paramLabel = "URL",
+                            required = true,
+                            description = "Such as https://mq.example.org:5681")
+                    String url,
+            @Option(
+                            names = "--user",
+                            paramLabel = "USER",
+                            defaultValue = "",
+                            description = "Who logs in; the certificate's user if not given.")
+                    String user,
+            @Option(
+                            names = "--trust",
+                            paramLabel = "FILE",
+                            description = "Certificates to trust, in place of the JVM's.")
+                    Path trust,
+            @Option(names = "--certificate", paramLabel = "FILE", description = "Your client certificate.")
+                    Path certificate,
+            @Option(names = "--key", paramLabel = "FILE", description = "Its private key.") Path key)
+            throws IOException {
+        if (!url.matches("https?://[^/@?#\\s]+(/[^?#\\s]*)?")) {
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "--url is not an HTTP address. Remedy: give the broker's admin.port, as in http://127.0.0.1:5681");
+        }
+        if (key != null && certificate == null)
+            throw new CommandException(ExitCodes.USAGE, "--key is given alone. Remedy: add --certificate");
+        Contexts.load()
+                .add(
+                        name,
+                        new Contexts.Context(
+                                url.replaceFirst("/+$", ""),
+                                user,
+                                absolute(trust),
+                                absolute(certificate),
+                                absolute(key),
+                                ""));
+        spec.commandLine().getOut().println("Logged in; commands without --data now go to '" + name + "'");
+    }
+
+    private static String absolute(Path file) {
+        return file == null ? "" : file.toAbsolutePath().toString();
+    }
+
+    @Command(name = "use", description = "Make a context the current one.", mixinStandardHelpOptions = true)
+    void use(@Parameters(paramLabel = "NAME", description = "The context.") String name) throws IOException {
+        Contexts.load().use(name);
+        spec.commandLine().getOut().println("Commands without --data now go to '" + name + "'");
+    }
+
+    @Command(name = "remove", description = "Forget a context and its token.", mixinStandardHelpOptions = true)
+    void remove(@Parameters(paramLabel = "NAME", description = "The context.") String name) throws IOException {
+        Contexts.load().remove(name);
+        spec.commandLine().getOut().println("Removed context '" + name + "'");
+    }
+
+    @Command(name = "list", description = "List the contexts.", mixinStandardHelpOptions = true)
+    void list(@Mixin Output output) throws IOException {
+        output.print(
+                spec.commandLine().getOut(), Json.of("items", Contexts.load().rows()));
+    }
+}

@@ -1,0 +1,138 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.larchmq.server.job.JobView;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Check;
+import org.larchmq.server.monitor.Words;
+import org.larchmq.server.operation.Parameter;
+import org.larchmq.server.process.AdminClient;
+import picocli.CommandLine;
+
+/** Calls operations for a command, and tells the person what came of them. Each method returns the exit code. */
+record Exchange(AdminClient client, CommandLine command, Output output) {
+    int show(String operation, Map<String, Object> arguments) throws IOException {
+        Map<String, Object> answer = client.call(operation, arguments);
+        output.print(command.getOut(), answer);
+        if (output.isForPeople() && answer.get("next") instanceof String next && !next.isEmpty()) {
+            String more = answer.containsKey("total")
+                    ? "There are " + answer.get("total") + " in all."
+                    : "There may be more.";
+            command.getErr()
+                    .println(more + " Next page: --after '"
+                            + Tables.printable(next).replace("'", "'\\''") + "'");
+        }
+        return ExitCodes.OK;
+    }
+
+    int check(Map<String, Object> arguments) throws IOException {
+        Map<String, Object> answer = client.call("check", arguments);
+        output.print(command.getOut(), answer);
+        return Json.objects(answer.get("items")).stream()
+                .mapToInt(check -> Check.Status.valueOf(
+                                check.get("status").toString().toUpperCase(Locale.ROOT))
+                        .ordinal())
+                .max()
+                .orElse(0);
+    }
+
+    /** @param asks whether a dry run is shown first, and the person has to agree */
+    int change(String operation, Map<String, Object> arguments, boolean asks) throws IOException {
+        if (asks) {
+            Map<String, Object> dryRun = new HashMap<>(arguments);
+            dryRun.put(Parameter.DRY_RUN.name(), true);
+            tell(client.call(operation, dryRun), command.getErr());
+            Prompts.confirm();
+        }
+        Map<String, Object> outcome = client.call(operation, arguments);
+        if (outcome.containsKey("job")) return follow(Json.object(outcome.get("job")));
+        if (output.isForPeople()) tell(outcome, command.getOut());
+        else output.print(command.getOut(), outcome);
+        return ExitCodes.OK;
+    }
+
+    private static void tell(Map<String, Object> outcome, PrintWriter to) {
+        List<Map<String, Object>> sample = Json.objects(outcome.get("sample"));
+        if (!sample.isEmpty()) to.print(Tables.table(sample));
+        to.println(Tables.printable(outcome.get("summary").toString()));
+    }
+
+    private int follow(Map<String, Object> begun) throws IOException {
+        Map<String, Object> latest = begun;
+        JobView job = JobView.read(latest);
+        while (job.state() == JobView.State.RUNNING) {
+            command.getErr()
+                    .println(
+                            latest == begun
+                                    ? "Job " + job.id() + " goes on if you press Ctrl-C; 'larchmq job cancel "
+                                            + job.id() + "' ends it"
+                                    : "%,d of at most %,d messages, %,d a second"
+                                            .formatted(job.done(), job.atMost(), job.perSecond()));
+            latest = client.call("job show", Map.of("id", job.id(), "wait", 2));
+            if (!latest.get("started").equals(begun.get("started"))) {
+                throw new IOException("another broker leads now, and job " + job.id()
+                        + " was interrupted. Remedy: look at the queues, and start it again");
+            }
+            job = JobView.read(latest);
+        }
+        if (output.isForPeople()) report(job);
+        else output.print(command.getOut(), latest);
+        if (job.state() != JobView.State.DONE) return ExitCodes.FAILED;
+        return job.held() + job.failed() > 0 ? ExitCodes.PARTLY : ExitCodes.OK;
+    }
+
+    private void report(JobView job) {
+        PrintWriter out = command.getOut();
+        out.println(Tables.printable("Job " + job.id() + " (" + job.what() + ") " + Json.word(job.state()) + ": "
+                + Words.count(job.done(), "message")));
+        if (job.held() > 0) out.println(Words.count(job.held(), "message") + " stayed with consumers");
+        if (!job.problem().isEmpty())
+            out.println((job.failed() > 0 ? Words.count(job.failed(), "message") + " stayed: " : "")
+                    + Tables.printable(job.problem()));
+    }
+
+    int download(Map<String, Object> arguments, PrintStream to) throws IOException {
+        if (!output.isForPeople() || arguments.containsKey("part")) return show("message body", arguments);
+        Map<String, Object> next = new HashMap<>(arguments);
+        long left = 1;
+        for (int part = 0; left > 0; part++) {
+            next.put("part", part);
+            Map<String, Object> answer = client.call("message body", next);
+            byte[] bytes = Base64.getDecoder().decode((String) answer.get("base64"));
+            left = (part == 0 ? (Long) answer.get("bodyBytes") : left) - bytes.length;
+            to.write(bytes);
+            if (to.checkError())
+                throw new IOException(
+                        "the body cannot be written to standard output. Remedy: redirect it to a file with enough space");
+        }
+        return ExitCodes.OK;
+    }
+
+    /** The ticket stands after the #, which browsers send to no server and no proxy logs. */
+    int openConsole() throws IOException {
+        String address = client.url() + "/#/login?ticket="
+                + client.call("console", Map.of()).get("token");
+        if (output.isForPeople()) command.getOut().println(address);
+        else output.print(command.getOut(), Json.of("url", address));
+        command.getErr().println("This address logs you in once, within 60 seconds.");
+        boolean isMac = System.getProperty("os.name").startsWith("Mac");
+        boolean hasScreen = isMac || System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
+        if (System.console() == null || !hasScreen) return ExitCodes.OK;
+        try {
+            new ProcessBuilder(isMac ? "open" : "xdg-open", address)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException e) {
+            command.getErr().println("No browser could be started; open it yourself.");
+        }
+        return ExitCodes.OK;
+    }
+}

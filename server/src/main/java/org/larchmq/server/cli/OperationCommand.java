@@ -1,0 +1,136 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Check;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Operations;
+import org.larchmq.server.operation.Outcome;
+import org.larchmq.server.operation.Parameter;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** The command of one operation: its required parameters are words in their order, the others are options. */
+final class OperationCommand implements Callable<Integer> {
+    private final Operation operation;
+    private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
+    private final BrokerTarget target = new BrokerTarget();
+    private final Output output = new Output();
+    private final Map<String, ArgSpec> parameters = new LinkedHashMap<>();
+
+    /** Makes the command or the group of commands that begin with a word. */
+    static CommandLine named(String word, String groupDescription, String... arguments) {
+        List<Operation> all = Operations.all().stream()
+                .filter(each -> each.name().split(" ")[0].equals(word))
+                .toList();
+        if (all.get(0).name().equals(word)) return of(all.get(0));
+        String called = arguments.length > 1 ? word + " " + arguments[1] : "";
+        boolean isOneCalled = all.stream().anyMatch(each -> each.name().equals(called));
+        CommandLine group = GroupCommand.empty(word, groupDescription);
+        for (Operation each : all)
+            if (!isOneCalled || each.name().equals(called))
+                group.addSubcommand(each.name().split(" ")[1], of(each));
+        return group;
+    }
+
+    static CommandLine of(Operation operation) {
+        return new CommandLine(new OperationCommand(operation).spec);
+    }
+
+    private OperationCommand(Operation operation) {
+        this.operation = operation;
+        spec.usageMessage()
+                .description(operation.summary(), "With a context, this needs " + operation.rights() + ".")
+                .sortOptions(false)
+                .abbreviateSynopsis(true);
+        operation.parameters().forEach(this::add);
+        if (operation.effect() == Operation.Effect.DESTROYS)
+            spec.addOption(
+                    OptionSpec.builder("-y", "--yes").description("Do not ask.").build());
+        spec.addMixin("target", CommandSpec.forAnnotatedObject(target));
+        spec.addMixin("output", CommandSpec.forAnnotatedObject(output));
+        spec.addOption(OptionSpec.builder("-h", "--help")
+                .usageHelp(true)
+                .description("Show this help.")
+                .build());
+    }
+
+    private void add(Parameter<?> parameter) {
+        String label = parameter.name().toUpperCase(Locale.ROOT);
+        List<String> choices = ((List<?>) parameter.schema().getOrDefault("enum", List.of()))
+                .stream().map(Object::toString).toList();
+        String description = parameter.description()
+                + (choices.isEmpty() ? "" : " One of " + String.join(", ", choices) + ".")
+                + parameter
+                        .shownDefault()
+                        .map(usual -> " Default: " + usual + ".")
+                        .orElse("");
+        ArgSpec argument;
+        if (parameter.isRequired() || isCheck()) {
+            argument = PositionalParamSpec.builder()
+                    .index(Integer.toString(spec.positionalParameters().size()))
+                    .required(parameter.isRequired())
+                    .arity(parameter.isRequired() ? "1" : "0..1")
+                    .type(String.class)
+                    .paramLabel(label)
+                    .description(description)
+                    .build();
+        } else {
+            var option = OptionSpec.builder(
+                            "--" + parameter.name().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
+                    .paramLabel(label)
+                    .description(description);
+            if (!choices.isEmpty()) option.completionCandidates(choices);
+            argument = (switch (parameter.schema().get("type").toString()) {
+                        case "boolean" -> option.type(Boolean.class).arity("0");
+                        case "object" ->
+                            option.type(Map.class)
+                                    .auxiliaryTypes(String.class, String.class)
+                                    .paramLabel("NAME=VALUE");
+                        default -> option.type(String.class);
+                    })
+                    .build();
+        }
+        spec.add(argument);
+        parameters.put(parameter.name(), argument);
+    }
+
+    private boolean isCheck() {
+        return operation.name().equals("check");
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Map<String, Object> arguments = new LinkedHashMap<>();
+        parameters.forEach((name, argument) -> arguments.compute(name, (same, none) -> argument.getValue()));
+        try {
+            return run(new Exchange(target.client(), spec.commandLine(), output), arguments);
+        } catch (IOException | AdminException | CommandException e) {
+            if (isCheck()) throw new CommandException(Check.Status.CRITICAL.ordinal(), e.getMessage(), e);
+            throw e;
+        }
+    }
+
+    private int run(Exchange exchange, Map<String, Object> arguments) throws IOException {
+        if (operation.result() == Outcome.class) {
+            boolean asks = operation.effect() == Operation.Effect.DESTROYS
+                    && !spec.commandLine().getParseResult().matchedOptionValue("--yes", false)
+                    && !Boolean.TRUE.equals(arguments.get(Parameter.DRY_RUN.name()));
+            return exchange.change(operation.name(), arguments, asks);
+        }
+        return switch (operation.name()) {
+            case "check" -> exchange.check(arguments);
+            case "console" -> exchange.openConsole();
+            case "message body" -> exchange.download(arguments, System.out);
+            default -> exchange.show(operation.name(), arguments);
+        };
+    }
+}

@@ -1,0 +1,29 @@
+package org.larchmq.server.cli;
+
+/** Asks the person at the terminal. */
+final class Prompts {
+    private Prompts() {}
+
+    /** Returns the password to log in with: from LARCHMQ_PASSWORD, or as it is typed. */
+    static String password(String user) {
+        String given = System.getenv("LARCHMQ_PASSWORD");
+        if (given != null) return given;
+        char[] typed = System.console() == null ? null : System.console().readPassword("Password of %s: ", user);
+        if (typed != null) return new String(typed);
+        throw new CommandException(
+                ExitCodes.USAGE,
+                "the password of user '" + user
+                        + "' is needed. Remedy: set LARCHMQ_PASSWORD, or run this in a terminal");
+    }
+
+    /** @throws CommandException unless the person agrees */
+    static void confirm() {
+        if (System.console() == null)
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "this cannot be taken back, and there is no terminal to ask on. Remedy: add --yes");
+        String answer = System.console().readLine("Go on? [y/N] ");
+        if (answer == null || !answer.strip().matches("(?i)y(es)?"))
+            throw new CommandException(ExitCodes.FAILED, "nothing was changed");
+    }
+}

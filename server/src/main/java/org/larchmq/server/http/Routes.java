@@ -1,0 +1,199 @@
+package org.larchmq.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.settings.TlsSettings;
+import org.larchmq.message.Trail;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Metrics;
+import org.larchmq.server.monitor.Reading;
+import org.larchmq.server.operation.Gateway;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Operations;
+import org.larchmq.server.operation.Services;
+
+/** The table of routes. Names of destinations travel as parameters, so that every path is a constant. */
+final class Routes extends Handler.Abstract {
+    private static final int MOST_BODY_BYTES = 1 << 20;
+    private static final int MOST_LOGIN_BYTES = 16 << 10;
+    private static final int CALLS_AT_ONCE = 32;
+
+    private final Map<String, Route> table = new LinkedHashMap<>();
+    private final Semaphore calls = new Semaphore(CALLS_AT_ONCE, true);
+    private final ConsoleFiles console = new ConsoleFiles();
+    private final Services services;
+    private final Gateway gateway;
+    private final Deadlines deadlines;
+
+    private interface Action {
+        Reply answer(Asked asked) throws IOException, InterruptedException;
+    }
+
+    private record Route(String method, Action action) {}
+
+    Routes(Services services, Deadlines deadlines) {
+        this.services = services;
+        this.gateway = new Gateway(services);
+        this.deadlines = deadlines;
+        table.put("/health/live", new Route("GET", asked -> Health.live(services.node())));
+        table.put(
+                "/health/ready",
+                new Route("GET", asked -> Health.of(List.of(services.monitor().ready()))));
+        table.put(
+                "/health/checks",
+                new Route(
+                        "GET",
+                        asked -> Health.of(
+                                services.monitor().checks(services.monitor().readShared()))));
+        table.put("/metrics", new Route("GET", this::metrics));
+        table.put(
+                Operation.API + "openapi.yaml",
+                new Route("GET", asked -> Reply.of("application/yaml", OpenApi.YAML.getBytes(UTF_8))));
+        table.put(Operation.API + "login", new Route("POST", this::logIn));
+        table.put(Operation.API + "logout", new Route("POST", this::logOut));
+        for (Operation each : Operations.all())
+            table.put(each.path(), new Route(each.method(), asked -> call(each, asked)));
+    }
+
+    /** The paths of everything but the console's files. */
+    Set<String> paths() {
+        return table.keySet();
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) throws InterruptedException {
+        deadlines.renew(request.getConnectionMetaData().getConnection());
+        Reply reply;
+        try {
+            reply = route(new Asked(request));
+        } catch (IOException e) {
+            reply = Reply.of(AdminError.BAD_REQUEST.because("the body did not arrive whole", "send the request again"));
+        } catch (RuntimeException e) {
+            reply = Reply.of(AdminException.of(e));
+        }
+        deadlines.renew(request.getConnectionMetaData().getConnection());
+        if (!request.consumeAvailable()) reply = reply.with("Connection", "close");
+        return send(reply.with("LarchMQ-Console", console.hash()), response, callback);
+    }
+
+    private Reply route(Asked asked) throws IOException, InterruptedException {
+        Request request = asked.request();
+        String path = String.valueOf(request.getHttpURI().getPath());
+        if (HttpServer.SECURE.equals(
+                request.getConnectionMetaData().getConnector().getName())) checkTls(asked, path);
+        Route route = console.has(path) ? new Route("GET", file -> console.get(path, file)) : table.get(path);
+        if (route == null)
+            throw AdminError.NOT_FOUND.because(
+                    "there is nothing at " + Trail.cut(path, 100), "look the path up in /api/v1/openapi.yaml");
+        String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+        if (method.equals(route.method)) return route.action.answer(asked);
+        return Reply.of(AdminError.WRONG_METHOD.because(
+                        path + " does not take " + Trail.cut(method, 20), "use " + route.method))
+                .with("Allow", route.method);
+    }
+
+    private void checkTls(Asked asked, String path) {
+        if (!asked.isEncrypted())
+            throw AdminError.BAD_REQUEST.because("this port speaks HTTPS", "write https:// in the address");
+        boolean isRequired =
+                services.node().settings().tls().clientCertificates() == TlsSettings.ClientCertificates.REQUIRED;
+        if (isRequired && asked.certificate().isEmpty() && !path.startsWith("/health/")) {
+            throw AdminError.UNAUTHENTICATED.because(
+                    "this broker requires a client certificate", "connect with one that its tls.trust accepts");
+        }
+    }
+
+    private Reply call(Operation operation, Asked asked) throws IOException, InterruptedException {
+        Caller caller = services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
+        return limited(asked, same -> {
+            Map<String, Object> arguments =
+                    operation.method().equals("GET") ? asked.query() : asked.body(MOST_BODY_BYTES);
+            return Reply.json(200, gateway.call(operation, caller, arguments));
+        });
+    }
+
+    /** Bounds the memory that bodies and answers take. */
+    private Reply limited(Asked asked, Action action) throws IOException, InterruptedException {
+        if (!calls.tryAcquire(5, TimeUnit.SECONDS))
+            throw AdminError.TOO_MANY.because(CALLS_AT_ONCE + " other requests are under way", "try again in a moment");
+        try {
+            return action.answer(asked);
+        } finally {
+            calls.release();
+        }
+    }
+
+    private Reply logIn(Asked asked) throws IOException {
+        return Reply.json(
+                200, services.logins().logIn(asked.stranger(), asked.body(MOST_LOGIN_BYTES), asked.certificate()));
+    }
+
+    private Reply logOut(Asked asked) {
+        services.logins().logOut(asked.credentials("Bearer"));
+        return Reply.json(200, Map.of());
+    }
+
+    /** Totals are open to all. Names of destinations need a login, for which a scraper may send its password. */
+    private Reply metrics(Asked asked) throws IOException, InterruptedException {
+        Object pattern = asked.query().get("destination");
+        if (pattern == null) {
+            Reading reading = services.monitor().readShared();
+            return Reply.of(
+                    Metrics.CONTENT_TYPE,
+                    Metrics.ofBroker(reading, services.monitor().checks(reading)));
+        }
+        String[] basic = new String(Base64.getDecoder().decode(asked.credentials("Basic")), UTF_8).split(":", 2);
+        Caller caller = basic.length == 2
+                ? services.logins().byPassword(asked.stranger(), basic[0], basic[1])
+                : services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
+        gateway.checkMayList(caller);
+        return limited(
+                asked,
+                same -> Reply.of(
+                        Metrics.CONTENT_TYPE,
+                        Metrics.ofDestinations(services.node(), NamePattern.parse(pattern.toString()))));
+    }
+
+    /** Answers what Jetty has refused before it came here. */
+    static boolean refuseMalformed(Request request, Response response, Callback callback) {
+        boolean isLong = response.getStatus() == 414 || response.getStatus() == 431;
+        return send(
+                Reply.of(
+                        isLong
+                                ? AdminError.TOO_LARGE.because(
+                                        "address and headers have more than " + HttpServer.MOST_HEADER_BYTES + " bytes",
+                                        "shorten them")
+                                : AdminError.BAD_REQUEST.because(
+                                        "this is LarchMQ's admin.port, and the request is not valid HTTP",
+                                        "connect messaging clients to network.port")),
+                response,
+                callback);
+    }
+
+    private static boolean send(Reply reply, Response response, Callback callback) {
+        response.setStatus(reply.status());
+        response.getHeaders()
+                .put("Cache-Control", "no-store")
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Referrer-Policy", "no-referrer");
+        reply.headers().forEach(response.getHeaders()::put);
+        response.write(true, ByteBuffer.wrap(reply.body()), callback);
+        return true;
+    }
+}

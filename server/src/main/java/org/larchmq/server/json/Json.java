@@ -1,0 +1,160 @@
+package org.larchmq.server.json;
+
+import java.io.StringWriter;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.core.*;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+
+/** Converts between JSON and trees of {@link Map}, {@link List}, strings, numbers and booleans. Records are written as objects. */
+public final class Json {
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(32)
+                    .maxNumberLength(100)
+                    .build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+            return type.getRecordComponents();
+        }
+    };
+
+    private Json() {}
+
+    /** @throws IllegalArgumentException when the bytes are not exactly one JSON object */
+    public static Map<String, Object> readObject(byte[] bytes) {
+        try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), bytes)) {
+            if (in.nextToken() != JsonToken.START_OBJECT)
+                throw new IllegalArgumentException("it does not begin with {");
+            Map<String, Object> object = object(read(in));
+            if (in.nextToken() != null) throw new IllegalArgumentException("something follows the closing }");
+            return object;
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
+            throw new IllegalArgumentException(
+                    at == null || at.getLineNr() < 1
+                            ? "it is malformed or too deeply nested"
+                            : "it is malformed at line " + at.getLineNr() + ", column " + at.getColumnNr(),
+                    e);
+        }
+    }
+
+    private static Object read(JsonParser in) {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, Object> object = new LinkedHashMap<>();
+                for (String name = in.nextName(); name != null; name = in.nextName()) {
+                    in.nextToken();
+                    object.put(name, read(in));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                List<Object> array = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) array.add(read(in));
+                yield array;
+            }
+            case VALUE_NUMBER_INT -> in.getLongValue();
+            case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
+            case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+            case VALUE_NULL -> null;
+            default -> in.getString();
+        };
+    }
+
+    /** Casts a part of a tree that is known to be an object. */
+    @SuppressWarnings("unchecked")
+    public static Map<String, Object> object(Object value) {
+        return (Map<String, Object>) value;
+    }
+
+    /** Casts a part of a tree that is known to be an array of objects. */
+    @SuppressWarnings("unchecked")
+    public static List<Map<String, Object>> objects(Object value) {
+        return (List<Map<String, Object>>) value;
+    }
+
+    /** Makes an object of names and values in turn, in their order. */
+    public static Map<String, Object> of(Object... namesAndValues) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2)
+            object.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        return object;
+    }
+
+    /** Writes a value on one line. Empty optionals are left out; enums are in lower case. */
+    public static String text(Object value) {
+        return text(value, ObjectWriteContext.empty());
+    }
+
+    public static String indented(Object value) {
+        return text(value, new ObjectWriteContext.Base() {
+            @Override
+            public PrettyPrinter getPrettyPrinter() {
+                Separators separators = Separators.createDefaultInstance()
+                        .withObjectNameValueSpacing(Separators.Spacing.AFTER)
+                        .withArrayEmptySeparator("")
+                        .withObjectEmptySeparator("");
+                return new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+            }
+        });
+    }
+
+    private static String text(Object value, ObjectWriteContext context) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(context, text)) {
+            write(value, out);
+        }
+        return text.toString();
+    }
+
+    /** The name of an enum constant in JSON and on the command line. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static void write(Object value, JsonGenerator out) {
+        if (value instanceof Map<?, ?> object) {
+            out.writeStartObject();
+            object.forEach((name, field) -> write(field, out.writeName(name.toString())));
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> array) {
+            out.writeStartArray();
+            array.forEach(item -> write(item, out));
+            out.writeEndArray();
+        } else if (value == null) out.writeNull();
+        else if (value instanceof Record record) write(fields(record), out);
+        else if (value instanceof Boolean flag) out.writeBoolean(flag);
+        else if (value instanceof Double || value instanceof Float) out.writeNumber(((Number) value).doubleValue());
+        else if (value instanceof Number number) out.writeNumber(number.longValue());
+        else if (value instanceof byte[] bytes) out.writeBinary(bytes);
+        else out.writeString(value instanceof Enum<?> constant ? word(constant) : value.toString());
+    }
+
+    private static Map<String, Object> fields(Record record) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (RecordComponent component : COMPONENTS.get(record.getClass())) {
+            try {
+                Object value = component.getAccessor().invoke(record);
+                if (value instanceof Optional<?> optional) value = optional.orElse(null);
+                if (value != null) fields.put(component.getName(), value);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(record.getClass() + " must be public to be written as JSON", e);
+            }
+        }
+        return fields;
+    }
+}

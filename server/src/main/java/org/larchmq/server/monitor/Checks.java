@@ -1,0 +1,118 @@
+package org.larchmq.server.monitor;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.server.config.AdminSettings;
+import org.larchmq.server.monitor.Check.Name;
+
+/** The rules of all checks. A check that needs figures is left out while this broker serves no clients. */
+final class Checks {
+    private static final double NEARLY_ALL = 0.9;
+    private static final Duration RENEWAL = Duration.ofDays(14);
+
+    private Checks() {}
+
+    static List<Check> of(Reading reading, AdminSettings.Thresholds most) {
+        List<Check> all = new ArrayList<>(List.of(ready(reading), certificate(reading)));
+        reading.figures().ifPresent(figures -> {
+            all.addAll(store(figures.store()));
+            all.addAll(backlog(figures.backlog(), most));
+        });
+        reading.vitals()
+                .ifPresent(vitals -> all.add(Check.of(
+                        Name.CONNECTIONS,
+                        vitals.connections() >= NEARLY_ALL * vitals.maxConnections(),
+                        vitals.connections() >= vitals.maxConnections(),
+                        "%,d of %,d connections are open".formatted(vitals.connections(), vitals.maxConnections()),
+                        "Look for a client that leaks connections, or raise network.maxConnections")));
+        all.sort(Comparator.comparing(Check::name));
+        return all;
+    }
+
+    static Check ready(Reading reading) {
+        String detail = switch (reading.phase()) {
+            case RECOVERING ->
+                "The broker is recovering its data (" + reading.recoveredPercent() + " % of the log read)";
+            case SERVING -> "The broker is serving clients";
+            case FOLLOWING ->
+                reading.isReady()
+                        ? "The broker follows the leader at "
+                                + reading.cluster().orElseThrow().leader()
+                        : "Nobody leads the cluster: "
+                                + reading.cluster().map(ClusterView::problem).orElse("");
+            case STOPPING -> "The broker is stopping";
+        };
+        String remedy = reading.phase() == Node.Phase.FOLLOWING
+                ? "Start the brokers that are away"
+                : "Wait; the broker's log says how far it has come";
+        return Check.of(Name.READY, false, !reading.isReady(), detail, remedy);
+    }
+
+    private static List<Check> store(StoreView store) {
+        String senders =
+                !store.acceptsMessages() ? "; sends are refused" : store.slowsSenders() ? "; senders are slowed" : "";
+        return List.of(
+                Check.of(
+                        Name.DISK,
+                        store.slowsSenders(),
+                        !store.acceptsMessages(),
+                        Words.size(store.diskFreeBytes()) + " of the disk are free" + senders,
+                        "Free disk space, or consume or purge what 'larchmq status' lists"),
+                Check.of(
+                        Name.MEMORY,
+                        store.memoryBytes() >= NEARLY_ALL * store.memoryLimitBytes(),
+                        false,
+                        "Non-persistent messages take " + Words.size(store.memoryBytes()) + " of "
+                                + Words.size(store.memoryLimitBytes()),
+                        "Consume them, or raise limits.memoryBudget; further ones go to the disk"));
+    }
+
+    private static List<Check> backlog(Backlog backlog, AdminSettings.Thresholds most) {
+        Peak lag = backlog.lag();
+        Peak oldest = backlog.oldestSeconds();
+        return List.of(
+                Check.of(
+                        Name.DEAD_LETTERS,
+                        backlog.deadLetters() > most.deadLetters(),
+                        false,
+                        "The broker holds " + Words.count(backlog.deadLetters(), "dead letter"),
+                        "Fix their cause, then redrive or delete them"),
+                Check.of(
+                        Name.LAG,
+                        lag.value() > most.lag(),
+                        false,
+                        lag.value() == 0
+                                ? "No messages are waiting"
+                                : "The longest backlog is " + Words.count(lag.value(), "message") + ", in "
+                                        + lag.destination(),
+                        "Add consumers, or raise checks.lag"),
+                Check.of(
+                        Name.OLDEST,
+                        oldest.value() > most.oldestSeconds(),
+                        false,
+                        oldest.value() == 0
+                                ? "No old messages were found"
+                                : "The oldest message has waited for " + Words.age(oldest.value()) + ", in "
+                                        + oldest.destination(),
+                        "See whether its consumers are running, or raise checks.oldest"));
+    }
+
+    private static Check certificate(Reading reading) {
+        if (reading.certificate().isEmpty()) return Check.of(Name.CERTIFICATE, false, false, "TLS is off", "");
+        Reading.Certificate certificate = reading.certificate().get();
+        boolean unusable = !certificate.trouble().isEmpty();
+        return Check.of(
+                Name.CERTIFICATE,
+                reading.at().plus(RENEWAL).isAfter(certificate.expires()),
+                unusable || reading.at().isAfter(certificate.expires()),
+                unusable
+                        ? "The certificate's files cannot be used: " + certificate.trouble()
+                        : "The certificate is valid until " + certificate.expires(),
+                "Replace the files of tls.certificate and tls.key; no restart is needed");
+    }
+}

@@ -1,0 +1,264 @@
+package org.larchmq.server.monitor;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Counts;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Figures;
+import org.larchmq.broker.session.Views.Latencies;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.server.json.Json;
+
+/** Builds the metrics of one scrape; docs/metrics.md lists them. Nothing is kept between scrapes. */
+public final class Metrics {
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private static final int MOST_SERIES = 10_000;
+    static final int SERIES_PER_DESTINATION = 11;
+    private static final int SERIES_PER_SUBSCRIPTION = 2;
+    /** Shown from 0 on, since Prometheus sees no increase in the first sample of a series. */
+    private static final Set<ErrorCode> USUAL_REFUSALS = Set.of(
+            ErrorCode.AUTHORIZATION,
+            ErrorCode.DISK_FULL,
+            ErrorCode.MEMORY_FULL,
+            ErrorCode.LIMIT_REACHED,
+            ErrorCode.MESSAGE_TOO_LARGE,
+            ErrorCode.INVALID_DESTINATION);
+
+    private final Exposition out = new Exposition();
+
+    private Metrics() {}
+
+    /** The metrics of the whole broker, which name no destination. */
+    public static byte[] ofBroker(Reading reading, List<Check> checks) throws IOException {
+        Metrics metrics = new Metrics();
+        metrics.state(reading, checks);
+        reading.vitals().ifPresent(metrics::vitals);
+        reading.figures().ifPresent(metrics::messages);
+        reading.figures().ifPresent(figures -> metrics.store(figures.store(), figures.latencies()));
+        metrics.jvm();
+        return metrics.out.text();
+    }
+
+    /** The metrics of the destinations that match a pattern; none from a broker that serves no clients. */
+    public static byte[] ofDestinations(Node node, NamePattern pattern) throws IOException {
+        if (node.phase() != Node.Phase.SERVING) return new byte[0];
+        Listings.Filter filter =
+                (isTopic, name) -> pattern.matches(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name, "");
+        Page<DestinationView> destinations = node.ask(shard ->
+                shard.listings().destinations(filter, Listings.Order.NAME, "", MOST_SERIES / SERIES_PER_DESTINATION));
+        Page<SubscriptionView> subscriptions = destinations.items().stream().allMatch(each -> each.subscriptions() == 0)
+                ? Page.of(List.of())
+                : node.ask(shard -> shard.listings().subscriptions(filter, "", MOST_SERIES / SERIES_PER_SUBSCRIPTION));
+        long series = SERIES_PER_DESTINATION * destinations.total().orElseThrow()
+                + SERIES_PER_SUBSCRIPTION * subscriptions.total().orElseThrow();
+        if (series > MOST_SERIES) {
+            throw AdminError.BAD_REQUEST.because(
+                    "the pattern '" + pattern + "' matches " + series + " series, and a scrape has at most "
+                            + MOST_SERIES,
+                    "use a narrower pattern");
+        }
+        Metrics metrics = new Metrics();
+        destinations.items().forEach(metrics::destination);
+        subscriptions.items().stream().filter(SubscriptionView::durable).forEach(metrics::subscription);
+        return metrics.out.text();
+    }
+
+    private void state(Reading reading, List<Check> checks) {
+        out.gauge("larchmq_version", "Always 1; the label has the version.", 1, "version", Node.version());
+        out.gauge("larchmq_ready", "1 when clients are served here or sent on to a leader.", reading.isReady() ? 1 : 0);
+        out.gauge(
+                "larchmq_serving",
+                "1 when this broker stands alone or leads, and serves clients.",
+                reading.phase() == Node.Phase.SERVING ? 1 : 0);
+        out.gauge(
+                "larchmq_recovery_ratio",
+                "Part of the log that recovery has read.",
+                reading.recoveredPercent() / 100.0);
+        for (Check check : checks)
+            out.gauge(
+                    "larchmq_check_status",
+                    "0 ok, 1 warning, 2 critical.",
+                    check.status().ordinal(),
+                    "check",
+                    Json.word(check.name()));
+        reading.certificate().ifPresent(certificate -> {
+            out.gauge(
+                    "larchmq_certificate_expiry_timestamp_seconds",
+                    "When the certificate expires.",
+                    certificate.expires().getEpochSecond());
+            out.gauge(
+                    "larchmq_certificate_unusable",
+                    "1 when the files of TLS cannot be used.",
+                    certificate.trouble().isEmpty() ? 0 : 1);
+        });
+        List<ClusterView.MemberView> members =
+                reading.cluster().map(ClusterView::brokers).orElse(List.of());
+        out.gauge(
+                "larchmq_replicas_missing",
+                "Brokers of the cluster that are away or behind.",
+                members.stream()
+                        .filter(member -> Set.of("away", "behind").contains(member.state()))
+                        .count());
+    }
+
+    private void vitals(Inspection.Vitals vitals) {
+        out.gauge("larchmq_connections", "Open connections of messaging clients.", vitals.connections());
+        out.gauge("larchmq_connections_limit", "Connections that are accepted at most.", vitals.maxConnections());
+        out.counter("larchmq_logins", "Accepted logins, of messaging clients and over HTTP.", vitals.logins());
+        out.counter(
+                "larchmq_logins_refused",
+                "Refused logins, of messaging clients and over HTTP.",
+                vitals.refusedLogins());
+        out.counter("larchmq_scrub_read_bytes", "Bytes that the search for damage has read.", vitals.scrubbedBytes());
+        out.gauge("larchmq_scrub_damaged_places", "Damaged places that the search has found.", vitals.damagedPlaces());
+        for (ErrorCode code : ErrorCode.values()) {
+            long refused = vitals.refusals().getOrDefault(code, 0L);
+            if (refused > 0 || USUAL_REFUSALS.contains(code))
+                out.counter(
+                        "larchmq_requests_refused",
+                        "Sends, commits and other requests of messaging clients that were refused.",
+                        refused,
+                        "reason",
+                        Json.word(code));
+        }
+    }
+
+    private void messages(Figures figures) {
+        Backlog backlog = figures.backlog();
+        counts("larchmq_", figures.counts());
+        out.gauge("larchmq_messages_unsettled", "Messages that wait or that consumers hold.", backlog.unsettled());
+        out.gauge("larchmq_messages_delayed", "Messages whose delivery time has not come.", figures.delayed());
+        out.gauge(
+                "larchmq_dead_letters",
+                "Messages in queues for dead letters and expired messages.",
+                backlog.deadLetters());
+        out.gauge(
+                "larchmq_lag_messages",
+                "The longest backlog of a queue or subscription.",
+                backlog.lag().value());
+        out.gauge(
+                "larchmq_oldest_message_age_seconds",
+                "Age of the oldest unsettled message that is no dead letter.",
+                backlog.oldestSeconds().value());
+        out.gauge("larchmq_consumers", "Open consumers.", backlog.consumers());
+        out.gauge("larchmq_queues", "Queues, temporary ones included.", backlog.queues());
+        out.gauge("larchmq_topics", "Topics, temporary ones included.", backlog.topics());
+        out.gauge("larchmq_transactions_undecided", "Prepared XA branches and half messages.", figures.undecided());
+    }
+
+    private void counts(String prefix, Counts counts, String... labels) {
+        out.counter(
+                prefix + "messages_in",
+                "Messages that arrived in a destination: sent, due, moved or given up.",
+                counts.in(),
+                labels);
+        out.counter(prefix + "messages_out", "Deliveries to consumers.", counts.out(), labels);
+        out.counter(
+                prefix + "messages_acknowledged",
+                "Deliveries that consumers acknowledged.",
+                counts.acknowledged(),
+                labels);
+        out.counter(prefix + "messages_redelivered", "Deliveries with JMSRedelivered.", counts.redelivered(), labels);
+        out.counter(prefix + "messages_dead_lettered", "Messages that were given up.", counts.deadLettered(), labels);
+        out.counter(prefix + "messages_expired", "Messages that expired in the broker.", counts.expired(), labels);
+        out.counter(
+                prefix + "messages_dropped",
+                "Messages that subscriptions lost to limit.whenFull=drop-oldest.",
+                counts.dropped(),
+                labels);
+    }
+
+    private void store(StoreView store, Latencies latencies) {
+        out.gauge("larchmq_log_bytes", "Length of the commit log.", store.logBytes());
+        out.gauge("larchmq_disk_free_bytes", "Free space on the disk of the data directory.", store.diskFreeBytes());
+        out.gauge(
+                "larchmq_disk_reserved_bytes", "Free space below which sends are refused.", store.diskReservedBytes());
+        out.gauge("larchmq_memory_bytes", "Memory that non-persistent messages take.", store.memoryBytes());
+        out.gauge("larchmq_memory_limit_bytes", "The setting limits.memoryBudget.", store.memoryLimitBytes());
+        out.histogram("larchmq_flush_seconds", "Duration of a flush of the log.", latencies.flushNanos(), 1e9);
+        out.histogram("larchmq_batch_bytes", "Bytes that one flush makes durable.", latencies.flushBytes(), 1);
+        out.histogram(
+                "larchmq_send_seconds",
+                "From storing a persistent message outside transactions to its commitment; one in 64 is timed.",
+                latencies.sendNanos(),
+                1e9);
+    }
+
+    private void destination(DestinationView view) {
+        String[] labels = {"destination", view.destination()};
+        counts("larchmq_destination_", view.counts(), labels);
+        out.gauge(
+                "larchmq_destination_messages_unsettled",
+                "Messages that wait or that consumers hold.",
+                view.unsettled(),
+                labels);
+        out.gauge(
+                "larchmq_destination_messages_delayed",
+                "Messages whose delivery time has not come.",
+                view.delayed(),
+                labels);
+        out.gauge(
+                "larchmq_destination_oldest_message_age_seconds",
+                "Age of the first unsettled message.",
+                view.oldestSeconds(),
+                labels);
+        out.gauge("larchmq_destination_consumers", "Open consumers.", view.consumers(), labels);
+    }
+
+    private void subscription(SubscriptionView view) {
+        String[] labels = {"destination", view.destination(), "subscription", view.name(), "client", view.client()};
+        out.gauge(
+                "larchmq_subscription_lag_messages",
+                "Messages that a durable subscription has not settled.",
+                view.lag(),
+                labels);
+        out.gauge(
+                "larchmq_subscription_lag_seconds",
+                "Age of the first message that it has not settled.",
+                view.lagSeconds(),
+                labels);
+    }
+
+    private void jvm() {
+        var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        out.gauge("jvm_memory_used_bytes", "Heap in use.", heap.getUsed(), "area", "heap");
+        out.gauge("jvm_memory_max_bytes", "Heap at most.", heap.getMax(), "area", "heap");
+        out.gauge(
+                "jvm_threads_current",
+                "Live threads.",
+                ManagementFactory.getThreadMXBean().getThreadCount());
+        for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            out.counter(
+                    "jvm_gc_seconds",
+                    "Time spent collecting garbage.",
+                    collector.getCollectionTime() / 1e3,
+                    "gc",
+                    collector.getName());
+        }
+        out.gauge(
+                "process_start_time_seconds",
+                "When the process started.",
+                ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
+        out.counter(
+                "process_cpu_seconds",
+                "Processor time of the process.",
+                ProcessHandle.current()
+                                .info()
+                                .totalCpuDuration()
+                                .orElse(Duration.ZERO)
+                                .toMillis()
+                        / 1e3);
+    }
+}

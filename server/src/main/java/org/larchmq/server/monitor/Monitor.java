@@ -1,0 +1,154 @@
+package org.larchmq.server.monitor;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Counts;
+import org.larchmq.broker.session.Views.Figures;
+import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.server.config.AdminSettings;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.Tls;
+import org.larchmq.tls.TlsException;
+
+/** Takes readings of the broker, and judges them. Any thread. */
+public final class Monitor {
+    private final Node node;
+    private final CurrentTls tls; // null without TLS
+    private FutureTask<Reading> shared; // guarded by this, as is the next
+    private long sharedNanos;
+    private volatile String tlsTrouble = "";
+    private volatile AdminSettings.Thresholds thresholds;
+
+    /** The state of a broker at a glance; what it cannot know in its phase is absent. */
+    public record Overview(
+            String summary,
+            Node.Phase phase,
+            String version,
+            Instant started,
+            Optional<Integer> recoveredPercent,
+            int connections,
+            Optional<Backlog> backlog,
+            Optional<Counts> counts,
+            Optional<StoreView> store,
+            Optional<ClusterView> cluster,
+            List<Check> checks) {}
+
+    public Monitor(Node node, AdminSettings.Thresholds thresholds) {
+        this.node = node;
+        this.thresholds = thresholds;
+        this.tls = node.settings().tls().isOn()
+                ? new CurrentTls(node.settings().tls().files())
+                : null;
+        readCertificate();
+    }
+
+    public void thresholds(AdminSettings.Thresholds changed) {
+        thresholds = changed;
+    }
+
+    /** Reads the files of TLS again. Returns the last that could be used, if any. */
+    public Optional<Tls> readCertificate() {
+        if (tls == null) return Optional.empty();
+        try {
+            tls.read();
+            tlsTrouble = "";
+        } catch (TlsException e) {
+            tlsTrouble = e.getMessage();
+        }
+        return Optional.ofNullable(tls.last());
+    }
+
+    public Reading read() {
+        return read(true);
+    }
+
+    /** Returns a reading that serves all callers of one second, so that those without a login cannot keep the broker busy. */
+    public Reading readShared() {
+        FutureTask<Reading> reading = sharedReading();
+        reading.run(); // does nothing when another caller was first
+        return Node.await(reading);
+    }
+
+    private synchronized FutureTask<Reading> sharedReading() {
+        if (shared == null || shared.isDone() && System.nanoTime() - sharedNanos > TimeUnit.SECONDS.toNanos(1)) {
+            shared = new FutureTask<>(this::read);
+            sharedNanos = System.nanoTime();
+        }
+        return shared;
+    }
+
+    /** Judges readiness alone, which needs no walk over the destinations. */
+    public Check ready() {
+        return Checks.ready(read(false));
+    }
+
+    private Reading read(boolean withFigures) {
+        Node.Phase phase = node.phase();
+        Optional<Inspection> broker = node.inspection().filter(running -> phase != Node.Phase.STOPPING);
+        Optional<Figures> figures = broker.filter(running -> withFigures)
+                .flatMap(Inspection::administrator)
+                .map(administrator -> Node.await(administrator.submit(Administrator::figures)));
+        Optional<ClusterView> cluster = broker.flatMap(running -> ClusterView.parse(Node.await(running.cluster())));
+        Optional<Reading.Certificate> certificate = Optional.ofNullable(tls)
+                .map(files -> new Reading.Certificate(
+                        files.last() == null
+                                ? Instant.EPOCH
+                                : files.last().certificate().getNotAfter().toInstant(),
+                        tlsTrouble));
+        return new Reading(
+                Instant.now(),
+                phase,
+                node.recoveredPercent(),
+                broker.map(Inspection::vitals),
+                figures,
+                cluster,
+                certificate);
+    }
+
+    public List<Check> checks(Reading reading) {
+        return Checks.of(reading, thresholds);
+    }
+
+    public Overview overview() {
+        Reading now = read();
+        List<Check> checks = checks(now);
+        return new Overview(
+                summary(now, checks),
+                now.phase(),
+                Node.version(),
+                node.started(),
+                Optional.of(now.recoveredPercent()).filter(percent -> percent < 100),
+                now.vitals().map(Inspection.Vitals::connections).orElse(0),
+                now.figures().map(Figures::backlog),
+                now.figures().map(Figures::counts),
+                now.figures().map(Figures::store),
+                now.cluster(),
+                checks);
+    }
+
+    private static String brokers(ClusterView cluster) {
+        long present = cluster.brokers().stream()
+                .filter(broker -> !broker.state().equals("away"))
+                .count();
+        return present + " of " + Words.count(cluster.brokers().size(), "broker");
+    }
+
+    private static String summary(Reading reading, List<Check> checks) {
+        String state = Checks.ready(reading).detail();
+        if (!reading.isReady()) return state;
+        if (reading.cluster().isPresent())
+            state = "The cluster is serving clients with "
+                    + brokers(reading.cluster().get());
+        long failing = checks.stream()
+                .filter(check -> check.status() != Check.Status.OK)
+                .count();
+        if (failing == 0) return state + ", and all checks pass";
+        return state + ", but " + (failing == 1 ? "1 check needs" : failing + " checks need") + " attention";
+    }
+}

@@ -1,0 +1,31 @@
+package org.larchmq.server.monitor;
+
+import java.time.Instant;
+import java.util.Optional;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.session.Views.Figures;
+
+/**
+ * Everything that overview, checks, metrics and JMX show, read at one time.
+ *
+ * @param vitals  empty during recovery
+ * @param figures empty unless this broker serves clients
+ */
+public record Reading(
+        Instant at,
+        Node.Phase phase,
+        int recoveredPercent,
+        Optional<Inspection.Vitals> vitals,
+        Optional<Figures> figures,
+        Optional<ClusterView> cluster,
+        Optional<Certificate> certificate) {
+    /** @param trouble why its files cannot be used now; otherwise empty */
+    public record Certificate(Instant expires, String trouble) {}
+
+    /** Whether a client that connects here is served, or sent on to a leader. */
+    public boolean isReady() {
+        return phase == Node.Phase.SERVING
+                || phase == Node.Phase.FOLLOWING
+                        && cluster.filter(known -> !known.leader().isEmpty()).isPresent();
+    }
+}

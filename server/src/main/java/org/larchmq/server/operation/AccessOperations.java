@@ -1,0 +1,254 @@
+package org.larchmq.server.operation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.larchmq.broker.access.ConsoleRole.ADMIN;
+import static org.larchmq.server.operation.Operation.*;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.Ruling;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Node;
+
+/** Operations on users, roles, permissions and the audit file. */
+public final class AccessOperations {
+    private static final Parameter<String> USER = Parameter.text("user", "The name of the user.");
+    private static final Parameter<Optional<String>> PASSWORD =
+            Parameter.text("password", "The new password.", 1024).optional();
+    private static final Parameter<Optional<List<String>>> ROLES =
+            Parameter.texts("roles", "All roles that the user is to have.").optional();
+    private static final Parameter<Map<String, Object>> LIMITS =
+            Parameter.values("limits", "Limits to change, such as connections; 0 removes one.");
+    private static final Parameter<String> ROLE = Parameter.text("role", "The name of the role.");
+    private static final Parameter<String> PERMISSIONS = Parameter.text("permissions", "Such as send,consume; or all.");
+    private static final Parameter<String> PATTERN = Parameter.text("pattern", "Such as orders.#");
+    private static final Parameter<Permission> PERMISSION =
+            Parameter.choice("permission", "What the user wants to do.", Permission.class);
+    private static final Parameter<Boolean> LOOPBACK =
+            Parameter.flag("loopback", "The client runs on the broker's machine.");
+    private static final Parameter<String> SEARCH =
+            Parameter.text("search", "Only events that contain this text.").or("");
+
+    /** @param operations those that the role allows; permissions on destinations may allow more */
+    public record Identity(String user, ConsoleRole role, List<String> operations) {}
+
+    public record UserView(String user, List<String> roles, boolean hasPassword, Map<UserLimit, Long> limits) {}
+
+    public record RoleView(String role, boolean builtIn, int rules) {}
+
+    public record GrantView(String role, String permissions, String pattern) {}
+
+    public record Verdict(boolean allowed, String reason) {}
+
+    public record AuditView(
+            String time,
+            String user,
+            String address,
+            String via,
+            String action,
+            String target,
+            long count,
+            String result,
+            String detail) {}
+
+    private AccessOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("whoami", "Show who you are, and what your role allows.")
+                        .local()
+                        .by(ConsoleRole.NONE)
+                        .answers(Identity.class, AccessOperations::identity),
+                changing("console", "Make a ticket that logs you in once, within 60 seconds.")
+                        .local()
+                        .by(ConsoleRole.VIEWER)
+                        .answers(
+                                Logins.Token.class,
+                                call -> call.services()
+                                        .logins()
+                                        .ticket(call.caller().user())),
+                reading("user list", "List users.")
+                        .by(ADMIN)
+                        .paged()
+                        .lists(
+                                UserView.class,
+                                call -> call.page(call.rules().users())
+                                        .map(user -> new UserView(
+                                                user.name(),
+                                                List.copyOf(user.roles()),
+                                                !user.verifier().isEmpty(),
+                                                user.limits()))),
+                changing("user set", "Add a user, or change what is given of one.")
+                        .by(ADMIN)
+                        .with(USER, PASSWORD, ROLES, LIMITS)
+                        .does(AccessOperations::setUser),
+                destroying("user remove", "Remove a user.")
+                        .by(ADMIN)
+                        .with(USER)
+                        .does(call -> remove(
+                                call, "user '" + call.get(USER) + "'", rules -> rules.withoutUser(call.get(USER)))),
+                reading("role list", "List roles.")
+                        .by(ADMIN)
+                        .paged()
+                        .lists(
+                                RoleView.class,
+                                call -> call.page(call.rules().roles())
+                                        .map(role -> new RoleView(
+                                                role.name(),
+                                                role.isBuiltIn(),
+                                                role.grants().size()))),
+                changing("role add", "Add a role without permissions.")
+                        .by(ADMIN)
+                        .with(ROLE)
+                        .does(call -> change(
+                                call, "Added role '" + call.get(ROLE) + "'", rules -> rules.withRole(call.get(ROLE)))),
+                destroying("role remove", "Remove a role that no user has.")
+                        .by(ADMIN)
+                        .with(ROLE)
+                        .does(call -> remove(
+                                call, "role '" + call.get(ROLE) + "'", rules -> rules.withoutRole(call.get(ROLE)))),
+                reading("permission list", "List the permissions of all roles.")
+                        .by(ADMIN)
+                        .paged()
+                        .lists(GrantView.class, AccessOperations::grants),
+                changing("permission grant", "Give a role permissions on destinations.")
+                        .by(ADMIN)
+                        .with(ROLE, PERMISSIONS, PATTERN)
+                        .does(call -> grant(call, true)),
+                changing("permission revoke", "Take permissions away from a role.")
+                        .by(ADMIN)
+                        .with(ROLE, PERMISSIONS, PATTERN)
+                        .does(call -> grant(call, false)),
+                reading("permission test", "Say whether a user may do something, and which rule decides.")
+                        .by(ADMIN)
+                        .with(USER, PERMISSION, Parameter.DESTINATION, LOOPBACK)
+                        .answers(Verdict.class, AccessOperations::test),
+                reading("audit", "List the events of this broker's audit file, the newest first.")
+                        .local()
+                        .by(ADMIN)
+                        .with(SEARCH)
+                        .paged()
+                        .lists(AuditView.class, AccessOperations::audit));
+    }
+
+    private static Identity identity(Call call) {
+        return new Identity(
+                call.caller().user(),
+                call.rules().consoleRole(call.caller().user()),
+                Operations.all().stream()
+                        .filter(operation -> call.hasRole(operation.role()))
+                        .map(Operation::name)
+                        .toList());
+    }
+
+    private static Outcome setUser(Call call) {
+        if (call.get(PASSWORD).filter(String::isEmpty).isPresent())
+            throw AdminError.BAD_REQUEST.because("the password is empty", "give one, or leave the parameter out");
+        Optional<String> verifier =
+                call.get(PASSWORD).map(password -> ScramVerifier.of(password).text());
+        Map<UserLimit, Long> limits = new EnumMap<>(UserLimit.class);
+        call.get(LIMITS)
+                .keySet()
+                .forEach(name -> limits.put(
+                        UserLimit.parse(name),
+                        Parameter.number(name, "", 0, 999_999_999_999L).in(call.get(LIMITS))));
+        String summary = (call.rules().findUser(call.get(USER)).isPresent() ? "Changed" : "Added") + " user '"
+                + call.get(USER) + "'" + (verifier.isPresent() ? ", new password" : "")
+                + call.get(ROLES).map(roles -> ", roles " + roles).orElse("")
+                + (limits.isEmpty() ? "" : ", limits " + limits);
+        return change(
+                call,
+                summary,
+                rules -> rules.withUser(
+                        call.get(USER),
+                        user -> user.withVerifier(verifier.orElse(user.verifier()))
+                                .withRoles(call.get(ROLES).orElse(List.copyOf(user.roles())))
+                                .withLimits(limits)));
+    }
+
+    private static Page<GrantView> grants(Call call) {
+        List<GrantView> all = new ArrayList<>();
+        for (Role role : call.rules().roles())
+            role.grants()
+                    .forEach(grant -> all.add(new GrantView(
+                            role.name(), grant.permissionList(), grant.pattern().toString())));
+        return call.page(all);
+    }
+
+    private static Outcome grant(Call call, boolean gives) {
+        Grant grant = Grant.of(call.get(PERMISSIONS), call.get(PATTERN));
+        String role = call.get(ROLE);
+        return gives
+                ? change(call, "Granted " + grant + " to role '" + role + "'", rules -> rules.grant(role, grant))
+                : change(call, "Revoked " + grant + " from role '" + role + "'", rules -> rules.revoke(role, grant));
+    }
+
+    private static Outcome remove(Call call, String what, UnaryOperator<AccessRules> removal) {
+        removal.apply(call.rules()); // refuses what cannot be removed
+        return call.isDryRun() ? Outcome.of("Would remove " + what) : change(call, "Removed " + what, removal);
+    }
+
+    private static Outcome change(Call call, String summary, UnaryOperator<AccessRules> change) {
+        call.services().node().administrator(); // only the leader of a cluster can store rules
+        Node.await(call.services().access().change(change).exceptionally(failure -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (!(cause instanceof IllegalStateException)) throw AdminException.of(cause);
+            throw AdminError.CONFLICT.because(cause.getMessage(), "remove the cause, and try again");
+        }));
+        return Outcome.of(summary);
+    }
+
+    private static Verdict test(Call call) {
+        String user = call.get(USER).isEmpty()
+                ? ""
+                : call.rules().user(call.get(USER)).name();
+        Address on = call.get(Parameter.DESTINATION);
+        Ruling ruling = call.rules()
+                .decide(new Caller(user, "", "tcp", call.get(LOOPBACK)), call.get(PERMISSION), on.kind(), on.name());
+        return new Verdict(ruling.isAllowed(), ruling.reason());
+    }
+
+    private static Page<AuditView> audit(Call call) {
+        List<String> lines =
+                call.services().access().audit().newest(call.get(SEARCH), call.afterNumber(), call.limit());
+        String next = lines.size() < call.limit() ? "" : Integer.toString(call.afterNumber() + lines.size());
+        return new Page<>(lines, next, Optional.empty()).map(AccessOperations::event);
+    }
+
+    private static AuditView event(String line) {
+        try {
+            Map<String, Object> event = Json.readObject(line.getBytes(UTF_8));
+            UnaryOperator<String> text = name -> Objects.toString(event.get(name), "");
+            return new AuditView(
+                    text.apply("time"),
+                    text.apply("user"),
+                    text.apply("address"),
+                    text.apply("via"),
+                    text.apply("action"),
+                    text.apply("target"),
+                    event.get("count") instanceof Long count ? count : 0,
+                    text.apply("result"),
+                    text.apply("detail"));
+        } catch (IllegalArgumentException cutByACrash) {
+            return new AuditView("", "", "", "", "", "", 0, "", line);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.changing;
+import static org.larchmq.server.operation.Operation.reading;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.larchmq.broker.BrokerStatus;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.session.Budget;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.SettingView;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.state.SpaceUsage;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Check;
+import org.larchmq.server.monitor.History;
+import org.larchmq.server.monitor.Monitor;
+import org.larchmq.server.monitor.Node;
+import org.larchmq.server.output.LogLevels;
+
+/** Operations on the broker as a whole. */
+public final class BrokerOperations {
+    private static final Parameter<Optional<Check.Name>> CHECK = Parameter.choice(
+                    "name", "The check; all if not given.", Check.Name.class)
+            .optional();
+    private static final Parameter<Optional<Address>> OF = Parameter.DESTINATION.optional();
+    private static final Parameter<LogLevels.Level> LEVEL =
+            Parameter.choice("level", "The lowest level that is logged.", LogLevels.Level.class);
+
+    /** How much of its limits a broker uses, and who keeps its log. */
+    public record Status(
+            long process,
+            String listening,
+            Instant started,
+            BrokerSettings.Flush flush,
+            String damageCheck,
+            long logBytes,
+            long unsettledBytes,
+            List<Budget> limits,
+            List<SpaceUsage.Holder> keptBy) {}
+
+    private BrokerOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("overview", "Show the state of the broker, its totals and its checks.")
+                        .answers(
+                                Monitor.Overview.class,
+                                call -> call.services().monitor().overview()),
+                reading("status", "Show how much of each limit is used, and who keeps the log.")
+                        .answers(Status.class, BrokerOperations::status),
+                reading("check", "Run the health checks.")
+                        .local()
+                        .with(CHECK)
+                        .lists(Check.class, BrokerOperations::check),
+                reading(
+                                "history",
+                                "Show the rates of the last hour; of a destination, since they were first asked for.")
+                        .with(OF)
+                        .lists(History.Sample.class, BrokerOperations::history),
+                reading("settings", "List the settings that the broker runs with, and where each comes from.")
+                        .local()
+                        .lists(
+                                SettingView.class,
+                                call -> Page.of(call.services().settings().inForce())),
+                changing("reload", "Read the configuration again, check all of it, and say what needs a restart.")
+                        .local()
+                        .by(ConsoleRole.ADMIN)
+                        .does(call -> call.services().settings().reload()),
+                changing("logs level", "Change the level of the broker's log until it restarts.")
+                        .local()
+                        .by(ConsoleRole.ADMIN)
+                        .with(LEVEL)
+                        .does(call -> {
+                            LogLevels.set(call.get(LEVEL));
+                            return Outcome.of("The log level is " + Json.word(call.get(LEVEL)));
+                        }));
+    }
+
+    private static Status status(Call call) {
+        Node node = call.services().node();
+        BrokerStatus status = node.status();
+        SpaceUsage space = node.ask(shard -> shard.space().usage());
+        String host = node.settings().plainHost();
+        return new Status(
+                ProcessHandle.current().pid(),
+                "tcp://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + status.port(),
+                node.started(),
+                status.flush(),
+                status.damageCheck(),
+                status.logEndOffset() - status.logStartOffset(),
+                space.unsettledBytes(),
+                status.budgets(),
+                space.holders());
+    }
+
+    private static Page<Check> check(Call call) {
+        Monitor monitor = call.services().monitor();
+        List<Check> chosen = monitor.checks(monitor.read()).stream()
+                .filter(check -> call.get(CHECK).orElse(check.name()) == check.name())
+                .toList();
+        if (chosen.isEmpty()) call.services().node().administrator(); // says why this broker cannot know
+        return Page.of(chosen);
+    }
+
+    private static Page<History.Sample> history(Call call) {
+        call.services().node().administrator(); // only a broker that serves takes samples
+        History history = call.services().history();
+        return Page.of(call.get(OF)
+                .map(address -> history.watch(address, call.destination(address)))
+                .orElseGet(history::ofBroker));
+    }
+}

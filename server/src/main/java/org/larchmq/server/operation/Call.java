@@ -1,0 +1,122 @@
+package org.larchmq.server.operation;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.administration.Changes;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.server.job.JobView;
+import org.larchmq.server.job.Jobs;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+
+/** One call of an operation, whose arguments were checked and whose caller may make it. */
+record Call(Operation operation, Caller caller, Map<String, Object> arguments, Services services) {
+    /** A job that ends so soon is reported as ended. */
+    private static final long SHORT_JOB_MILLIS = 200;
+
+    <T> T get(Parameter<T> parameter) {
+        return parameter.in(arguments);
+    }
+
+    String after() {
+        return get(Parameter.AFTER);
+    }
+
+    int limit() {
+        return get(Parameter.LIMIT);
+    }
+
+    /** Where a page begins, in lists that count their items. */
+    int afterNumber() {
+        if (after().matches("\\d{0,9}")) return after().isEmpty() ? 0 : Integer.parseInt(after());
+        throw AdminError.BAD_REQUEST.because(
+                "'" + after() + "' is not the end of a page", "pass 'next' of the page before");
+    }
+
+    /** Cuts the page that is asked for out of a whole list. */
+    <T> Page<T> page(Collection<T> all) {
+        int end = afterNumber() + limit();
+        return new Page<>(
+                all.stream().skip(afterNumber()).limit(limit()).toList(),
+                end < all.size() ? Integer.toString(end) : "",
+                Optional.of((long) all.size()));
+    }
+
+    boolean isDryRun() {
+        return get(Parameter.DRY_RUN);
+    }
+
+    /** Says "Deleted …", or in a dry run "Would delete …". */
+    Outcome outcome(String verb, String past, String what, long count) {
+        return Outcome.of((isDryRun() ? "Would " + verb : past) + " " + what, count);
+    }
+
+    AccessRules rules() {
+        return services.access().rules();
+    }
+
+    boolean hasRole(ConsoleRole role) {
+        return rules().consoleRole(caller.user()).includes(role);
+    }
+
+    boolean may(Permission permission, Address on) {
+        return rules().allows(caller, permission, on.kind(), on.name());
+    }
+
+    <T> T read(Function<Administrator, T> request) {
+        return services.node().read(request);
+    }
+
+    <T> T list(Function<Listings, CompletableFuture<T>> request) {
+        return services.node().ask(shard -> request.apply(shard.listings()));
+    }
+
+    <T> T change(Function<Changes, CompletableFuture<T>> request) {
+        return services.node().ask(shard -> request.apply(shard.changes()));
+    }
+
+    DestinationView destination(Address address) {
+        return read(shard -> shard.listings().destination(address.isTopic(), address.name()));
+    }
+
+    Outcome start(Jobs.Plan plan) {
+        JobView begun = services.jobs()
+                .start(
+                        plan,
+                        caller.user(),
+                        job -> audit(
+                                job.state() == JobView.State.DONE || job.state() == JobView.State.CANCELLED
+                                        ? AuditEvent.Result.OK
+                                        : AuditEvent.Result.FAILED,
+                                job.done(),
+                                "Job " + job.id() + " is " + Json.word(job.state()) + ": " + plan.what()));
+        return new Outcome(
+                "Started job " + begun.id() + ": " + plan.what(),
+                0,
+                List.of(),
+                Optional.of(services.jobs().await(begun.id(), SHORT_JOB_MILLIS)));
+    }
+
+    /** Records the call. Its target is the first required argument, which is always a name or an id. */
+    void audit(AuditEvent.Result result, long count, String detail) {
+        String target = operation.parameters().stream()
+                .filter(Parameter::isRequired)
+                .findFirst()
+                .map(first -> get(first).toString())
+                .orElse("");
+        services.access().audit().record(new AuditEvent(caller, operation.action(), target, count, result, detail));
+    }
+}

@@ -1,0 +1,106 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.*;
+
+import java.util.List;
+import java.util.Optional;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Views.ConnectionView;
+import org.larchmq.broker.session.Views.ConsumerView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Words;
+
+/** Operations on connections, consumers and subscriptions. */
+public final class ClientOperations {
+    private static final Parameter<Optional<Address>> OF = Parameter.address(
+                    "destination", "Only those of this queue, or topic://NAME.")
+            .optional();
+    private static final Parameter<String> SEARCH = Parameter.text(
+                    "search", "Only those with this text in user, client id or address.")
+            .or("");
+    private static final Parameter<Long> ID = Parameter.id("id", "The number of the connection.");
+    private static final Parameter<Optional<Long>> CONNECTION =
+            Parameter.id("connection", "Only those of this connection.").optional();
+    private static final Parameter<String> NAME = Parameter.text("name", "The name of the subscription.");
+    private static final Parameter<String> CLIENT = Parameter.text(
+                    "client", "The client id that it belongs to, if any.")
+            .or("");
+
+    /** A connection with its first hundred consumers. */
+    public record ConnectionDetails(ConnectionView connection, List<ConsumerView> consumers) {}
+
+    private ClientOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("subscription list", "List subscriptions of topics, the one that lags most first.")
+                        .with(OF)
+                        .paged()
+                        .lists(
+                                SubscriptionView.class,
+                                call -> call.list(all -> all.subscriptions(filter(call), call.after(), call.limit()))),
+                destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")
+                        .with(NAME, CLIENT)
+                        .does(ClientOperations::unsubscribe),
+                reading("consumer list", "List consumers with what each holds.")
+                        .with(OF, CONNECTION)
+                        .paged()
+                        .lists(
+                                ConsumerView.class,
+                                call -> consumers(call, call.get(CONNECTION).orElse(0L))),
+                reading("connection list", "List the connections of messaging clients.")
+                        .with(SEARCH)
+                        .paged()
+                        .lists(
+                                ConnectionView.class,
+                                call -> call.list(
+                                        all -> all.connections(call.get(SEARCH), call.after(), call.limit()))),
+                reading("connection show", "Show a connection and its consumers.")
+                        .with(ID)
+                        .answers(
+                                ConnectionDetails.class,
+                                call -> new ConnectionDetails(
+                                        connection(call),
+                                        consumers(call, call.get(ID)).items())),
+                destroying("connection close", "Close a connection; what it holds is delivered again.")
+                        .with(ID)
+                        .does(ClientOperations::close));
+    }
+
+    private static Listings.Filter filter(Call call) {
+        Address only = call.get(OF).orElse(null);
+        return (isTopic, name) ->
+                only == null || only.isTopic() == isTopic && only.name().equals(name);
+    }
+
+    private static Page<ConsumerView> consumers(Call call, long connection) {
+        return call.list(all -> all.consumers(filter(call), connection, call.after(), call.limit()));
+    }
+
+    private static ConnectionView connection(Call call) {
+        return call.read(shard -> shard.listings().connection(call.get(ID)));
+    }
+
+    private static Outcome unsubscribe(Call call) {
+        long messages = call.change(changes -> changes.unsubscribe(call.get(CLIENT), call.get(NAME), call.isDryRun()));
+        return call.outcome(
+                "delete",
+                "Deleted",
+                "subscription '" + call.get(NAME) + "' with " + Words.count(messages, "message"),
+                messages);
+    }
+
+    private static Outcome close(Call call) {
+        ConnectionView connection = connection(call);
+        if (!call.isDryRun())
+            call.change(changes -> changes.close(connection.id(), "an administrator has closed the connection"));
+        return call.outcome(
+                "close",
+                "Closed",
+                "connection " + connection.id() + " from " + connection.address() + " with "
+                        + Words.count(connection.consumers(), "consumer"),
+                0);
+    }
+}

@@ -1,0 +1,129 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.*;
+import static org.larchmq.server.operation.Parameter.DESTINATION;
+
+import java.util.List;
+import java.util.Optional;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.SettingView;
+import org.larchmq.message.Names;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Words;
+
+/** Operations on queues and topics, and on what is set for them. */
+public final class DestinationOperations {
+    private enum Kind {
+        QUEUE,
+        TOPIC
+    }
+
+    private static final Parameter<String> SEARCH =
+            Parameter.text("search", "Only names that contain this text.").or("");
+    private static final Parameter<Optional<Kind>> KIND =
+            Parameter.choice("kind", "Only this kind.", Kind.class).optional();
+    private static final Parameter<Listings.Order> SORT = Parameter.choice(
+                    "sort", "The order; highest figures first.", Listings.Order.class)
+            .or(Listings.Order.NAME);
+    private static final Parameter<Address> PATTERN = Parameter.address(
+            "destination", "A name or a pattern such as queue://orders.>, with * for one word and > for the rest.");
+    private static final Parameter<String> SETTING =
+            Parameter.text("setting", "Such as redelivery.maxDeliveries.", 100);
+    private static final Parameter<String> ANY_SETTING =
+            Parameter.text("setting", "The setting; all if not given.", 100).or("");
+    private static final Parameter<String> VALUE =
+            Parameter.text("value", "As in the configuration file.", Names.MAX_NAME_BYTES);
+    private static final Parameter<Optional<Address>> ANY = DESTINATION.optional();
+
+    /** A destination with every setting that holds for it. */
+    public record DestinationDetails(DestinationView figures, List<SettingView> settings) {}
+
+    private DestinationOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("destination list", "List queues and topics with their figures.")
+                        .with(SEARCH, KIND, SORT)
+                        .paged()
+                        .lists(DestinationView.class, DestinationOperations::list),
+                reading("destination show", "Show the figures and settings of a destination.")
+                        .on(DESTINATION, Permission.MANAGE)
+                        .answers(
+                                DestinationDetails.class,
+                                call -> new DestinationDetails(
+                                        call.destination(call.get(DESTINATION)),
+                                        settings(call, call.get(DESTINATION)))),
+                changing("destination create", "Create a queue or topic, unless it exists.")
+                        .on(DESTINATION, Permission.CREATE)
+                        .does(DestinationOperations::create),
+                destroying("destination delete", "Delete a destination that nobody uses, with its messages.")
+                        .on(DESTINATION, Permission.DELETE)
+                        .does(DestinationOperations::delete),
+                changing("destination pause", "Stop delivery to its consumers; senders go on.")
+                        .on(DESTINATION, Permission.MANAGE)
+                        .does(call -> pause(call, true)),
+                changing("destination resume", "Let its consumers receive again.")
+                        .on(DESTINATION, Permission.MANAGE)
+                        .does(call -> pause(call, false)),
+                // by role only: a setting can route messages to any other queue
+                changing("destination set", "Set something; it holds from the next message on, and after restarts.")
+                        .with(PATTERN, SETTING, VALUE)
+                        .does(DestinationOperations::set),
+                changing("destination unset", "Take back what was set at run time.")
+                        .with(PATTERN, ANY_SETTING)
+                        .does(DestinationOperations::unset),
+                reading("destination settings", "List what was set at run time, or all settings for one name.")
+                        .with(ANY)
+                        .paged()
+                        .lists(
+                                SettingView.class,
+                                call -> call.page(call.get(ANY)
+                                        .map(one -> settings(call, one))
+                                        .orElseGet(() -> call.read(Administrator::runTimeSettings)))));
+    }
+
+    private static Page<DestinationView> list(Call call) {
+        String search = call.get(SEARCH);
+        Kind kind = call.get(KIND).orElse(null);
+        Listings.Filter filter =
+                (isTopic, name) -> (kind == null || isTopic == (kind == Kind.TOPIC)) && name.contains(search);
+        return call.list(listings -> listings.destinations(filter, call.get(SORT), call.after(), call.limit()));
+    }
+
+    private static List<SettingView> settings(Call call, Address of) {
+        return call.read(shard -> shard.settings(of.isTopic(), of.name()));
+    }
+
+    private static Outcome create(Call call) {
+        Address address = call.get(DESTINATION);
+        boolean isNew = call.change(changes -> changes.create(address.isTopic(), address.name()));
+        return Outcome.of(isNew ? "Created " + address : address + " exists already");
+    }
+
+    private static Outcome delete(Call call) {
+        Address address = call.get(DESTINATION);
+        long messages = call.change(changes -> changes.delete(address.isTopic(), address.name(), call.isDryRun()));
+        return call.outcome("delete", "Deleted", address + " with " + Words.count(messages, "message"), messages);
+    }
+
+    private static Outcome pause(Call call, boolean paused) {
+        Address address = call.get(DESTINATION);
+        call.change(changes -> changes.pause(address.isTopic(), address.name(), paused));
+        return Outcome.of((paused ? "Paused " : "Resumed ") + address);
+    }
+
+    private static Outcome set(Call call) {
+        call.change(changes -> changes.set(call.get(PATTERN).toString(), call.get(SETTING), call.get(VALUE)));
+        return Outcome.of("Set " + call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE));
+    }
+
+    private static Outcome unset(Call call) {
+        String setting = call.get(ANY_SETTING);
+        call.change(changes -> changes.unset(call.get(PATTERN).toString(), setting));
+        return Outcome.of("Took back " + (setting.isEmpty() ? "all settings" : setting) + " of " + call.get(PATTERN));
+    }
+}

@@ -1,0 +1,115 @@
+package org.larchmq.server.operation;
+
+import java.util.List;
+import java.util.Map;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.message.Trail;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Node;
+
+/** The one way to call an operation: checks the arguments and the caller's rights, runs it, and records it. Any thread. */
+public final class Gateway {
+    private final Services services;
+
+    public Gateway(Services services) {
+        this.services = services;
+    }
+
+    /**
+     * Calls an operation for somebody who has logged in.
+     *
+     * @param arguments values of JSON, or texts
+     * @throws AdminException whatever goes wrong
+     */
+    public Object call(Operation operation, Caller caller, Map<String, Object> arguments) {
+        boolean isForLeader = !operation.isLocal() && services.node().phase() == Node.Phase.FOLLOWING;
+        return call(new Call(operation, caller, arguments, services), isForLeader);
+    }
+
+    /** Without a leader the operation runs here, and says what this broker knows or why it cannot. */
+    Object call(Call call, boolean isForLeader) {
+        checkArguments(call);
+        authorize(call);
+        return isForLeader ? LeaderCalls.send(call).orElseGet(() -> run(call)) : run(call);
+    }
+
+    private static Object run(Call call) {
+        Operation operation = call.operation();
+        boolean isAudited = operation.effect() != Operation.Effect.READS;
+        try {
+            if (!call.hasRole(operation.role())) refuseTemporaries(call);
+            Object result = operation.handler().apply(call);
+            if (isAudited) audit(call, result);
+            return result;
+        } catch (RuntimeException e) {
+            AdminException failure = AdminException.of(e);
+            // only the code: the sentence may quote a selector or a property
+            if (failure.error() == AdminError.FORBIDDEN)
+                call.audit(AuditEvent.Result.REFUSED, 0, failure.problem().message());
+            else if (isAudited) call.audit(AuditEvent.Result.FAILED, 0, Json.word(failure.error()));
+            throw failure;
+        }
+    }
+
+    /** @throws AdminException FORBIDDEN unless the caller may see the names and figures of all destinations */
+    public void checkMayList(Caller caller) {
+        authorize(new Call(Operations.named("destination list"), caller, Map.of(), services));
+    }
+
+    /** A temporary destination belongs to its connection, whatever pattern its name happens to match. */
+    private static void refuseTemporaries(Call call) {
+        for (Operation.Need need : call.operation().needs()) {
+            Address named = call.get(need.on());
+            if (call.read(shard -> shard.listings().isTemporary(named.isTopic(), named.name())))
+                throw refusal(call, call.operation().role(), List.of());
+        }
+    }
+
+    private static void audit(Call call, Object result) {
+        if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
+        else
+            call.audit(
+                    AuditEvent.Result.OK,
+                    result instanceof Page<?> page ? page.items().size() : 1,
+                    "");
+    }
+
+    /** An unknown name is refused, since a misspelt filter or dryRun would otherwise destroy more than was meant. */
+    private static void checkArguments(Call call) {
+        List<String> known =
+                call.operation().parameters().stream().map(Parameter::name).toList();
+        for (String name : call.arguments().keySet()) {
+            if (known.contains(name)) continue;
+            throw AdminError.BAD_REQUEST.because(
+                    "'" + call.operation().name() + "' has no parameter '" + Trail.cut(name, 60) + "'",
+                    known.isEmpty() ? "leave it out" : "use " + String.join(", ", known));
+        }
+        call.operation().parameters().forEach(call::get);
+    }
+
+    private static void authorize(Call call) {
+        Operation operation = call.operation();
+        if (call.hasRole(operation.role())) return;
+        List<String> missing = operation.needs().stream()
+                .filter(need -> !call.may(need.permission(), call.get(need.on())))
+                .map(need -> "the permission '" + need.permission() + "' on " + call.get(need.on()))
+                .toList();
+        if (missing.isEmpty() && !operation.needs().isEmpty()) return;
+        AdminException refusal = refusal(call, operation.role(), missing);
+        call.audit(AuditEvent.Result.REFUSED, 0, refusal.problem().message());
+        throw refusal;
+    }
+
+    static AdminException refusal(Call call, ConsoleRole role, List<String> orPermissions) {
+        return AdminError.FORBIDDEN.because(
+                call.caller().who() + " may not call '" + call.operation().name() + "'",
+                "ask an administrator for the role '" + role + "'"
+                        + (orPermissions.isEmpty() ? "" : ", or for " + String.join(" and ", orPermissions)));
+    }
+}

@@ -1,0 +1,151 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.*;
+import static org.larchmq.server.operation.Parameter.QUEUE;
+
+import java.util.List;
+import java.util.Optional;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.bulk.MessageChanges.Change;
+import org.larchmq.broker.query.MessageListing;
+import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.server.job.JobView;
+import org.larchmq.server.job.Jobs;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Node;
+import org.larchmq.server.monitor.Words;
+
+/** Operations that change many messages as a job, and operations on jobs. */
+final class JobOperations {
+    private static final int SAMPLE = 10;
+
+    private static final Parameter<Integer> ANY_RATE = Parameter.number(
+                    "rate", "Messages per second at most.", 1, 1_000_000)
+            .map(Long::intValue);
+    /** Low enough for senders not to notice, and higher where nothing is copied. */
+    private static final Parameter<Integer> RATE = ANY_RATE.or(2_000);
+
+    static final Parameter<Integer> DELETE_RATE = ANY_RATE.or(50_000);
+    private static final Parameter<Address> TARGET =
+            Parameter.address("target", "The queue that they go to; it must exist.");
+    private static final Parameter<Optional<String>> PLACE = MessageOperations.PLACE.optional();
+    private static final Parameter<?>[] FILTERS = {
+        MessageOperations.SELECTOR, MessageOperations.ORIGIN, MessageOperations.ABOUT, PLACE
+    };
+    private static final Parameter<Long> ID = Parameter.id("id", "The number of the job.");
+    private static final Parameter<Long> WAIT =
+            Parameter.number("wait", "Seconds to wait for its end.", 0, 10).or(0L);
+
+    private JobOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                destroying("destination purge", "Delete all messages that wait in a queue; held and delayed ones stay.")
+                        .on(QUEUE, Permission.MANAGE)
+                        .with(DELETE_RATE)
+                        .does(call -> change(call, Change.DELETE)),
+                destroying("message delete", "Delete the messages of a queue that match.")
+                        .on(QUEUE, Permission.CONSUME)
+                        .with(FILTERS)
+                        .with(DELETE_RATE)
+                        .does(call -> change(call, Change.DELETE)),
+                destroying("message move", "Move messages to another queue.")
+                        .on(QUEUE, Permission.CONSUME)
+                        .on(TARGET, Permission.SEND)
+                        .with(FILTERS)
+                        .with(RATE)
+                        .does(call -> change(call, Change.MOVE)),
+                destroying("message copy", "Copy messages to another queue, with their JMSMessageID.")
+                        .on(QUEUE, Permission.BROWSE)
+                        .on(TARGET, Permission.SEND)
+                        .with(FILTERS)
+                        .with(RATE)
+                        .does(call -> change(call, Change.COPY)),
+                // by role only: the messages go to destinations that the request does not name
+                destroying("message redrive", "Bring dead letters back to the queue or subscription that gave them up.")
+                        .with(QUEUE)
+                        .with(FILTERS)
+                        .with(RATE)
+                        .does(call -> change(call, Change.REDRIVE)),
+                reading("job list", "List the last 100 jobs.")
+                        .lists(
+                                JobView.class,
+                                call -> Page.of(call.services().jobs().all())),
+                reading("job show", "Show how far a job has come; of another user, this needs the role viewer.")
+                        .by(ConsoleRole.NONE)
+                        .with(ID, WAIT)
+                        .answers(
+                                JobView.class,
+                                call -> call.services()
+                                        .jobs()
+                                        .await(ownOr(call, ConsoleRole.VIEWER), 1000 * call.get(WAIT))),
+                changing("job cancel", "End a job; of another user, this needs the role operator.")
+                        .by(ConsoleRole.NONE)
+                        .with(ID)
+                        .does(JobOperations::cancel));
+    }
+
+    private static Outcome change(Call call, Change change) {
+        Address queue = call.get(QUEUE);
+        boolean hasTarget = change == Change.MOVE || change == Change.COPY;
+        var request = new MessageChanges.Request(
+                change,
+                queue.queue(),
+                MessageOperations.filter(call),
+                hasTarget ? call.get(TARGET).queue() : "");
+        // one shard for all steps: places in memory mean nothing to the next one
+        Administrator shard = call.services().node().administrator();
+        Jobs.Steps steps =
+                (from, most) -> Node.await(shard.submit(same -> same.changes().messages(request, from, most)));
+        boolean isOne = call.get(PLACE).isPresent();
+        if (isOne) MessageOperations.find(call);
+        String start = call.get(PLACE).orElse(MessageListing.FIRST);
+        String bounded = steps.next(start, 0).next();
+        long atMost = isOne ? 1 : call.destination(queue).unsettled();
+        String where = " from " + queue + (hasTarget ? " to " + call.get(TARGET) : "");
+        if (call.isDryRun()) return dryRun(call, request, start, atMost, where);
+        if (bounded.isEmpty()) return Outcome.of("There are no messages in " + queue);
+        int rate = call.get(change == Change.DELETE ? DELETE_RATE : RATE);
+        return call.start(new Jobs.Plan(Json.word(change) + where, atMost, rate, bounded, steps));
+    }
+
+    private static Outcome dryRun(Call call, MessageChanges.Request request, String start, long atMost, String where) {
+        Scan.Count count = request.filter().equals(MessageFilter.ALL)
+                ? new Scan.Count(atMost, true)
+                : Scan.count(MessageOperations.stored(call, request.queue()), start);
+        boolean maySee = call.hasRole(ConsoleRole.OPERATOR) || call.may(Permission.BROWSE, call.get(QUEUE));
+        List<MessageView> sample = maySee && count.messages() > 0
+                ? MessageOperations.page(call, start, (int) Math.min(SAMPLE, count.messages()))
+                        .items()
+                : List.of();
+        boolean someMayStay = request.change() != Change.COPY
+                && call.destination(call.get(QUEUE)).consumers() > 0;
+        return new Outcome(
+                "Would " + Json.word(request.change()) + " " + count + where
+                        + (someMayStay ? ", except those that consumers hold" : ""),
+                count.messages(),
+                sample,
+                Optional.empty());
+    }
+
+    private static long ownOr(Call call, ConsoleRole role) {
+        long id = call.get(ID);
+        boolean isOwn = call.services().jobs().all().stream()
+                .anyMatch(
+                        job -> job.id() == id && job.user().equals(call.caller().user()));
+        if (isOwn || call.hasRole(role)) return id;
+        throw Gateway.refusal(call, role, List.of());
+    }
+
+    private static Outcome cancel(Call call) {
+        JobView job = call.services().jobs().cancel(ownOr(call, ConsoleRole.OPERATOR));
+        return Outcome.of(
+                "Job " + job.id() + " is " + Json.word(job.state()) + " after " + Words.count(job.done(), "message"),
+                job.done());
+    }
+}

@@ -1,0 +1,55 @@
+package org.larchmq.server.operation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Map;
+import java.util.Optional;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.cluster.link.Relay;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Node;
+
+/** Lets any broker of a cluster answer for all: a follower passes a call to the leader, which checks and audits it again. */
+public final class LeaderCalls {
+    private LeaderCalls() {}
+
+    /** Returns the leader's result; empty when no leader has taken the call. */
+    static Optional<Object> send(Call call) {
+        byte[] request = Json.text(Json.of(
+                        "operation", call.operation().name(), "caller", call.caller(), "arguments", call.arguments()))
+                .getBytes(UTF_8);
+        byte[] answer =
+                Node.await(call.services().node().inspection().orElseThrow().callLeader(request));
+        if (answer.length == 0) return Optional.empty();
+        Map<String, Object> reply = Json.readObject(answer);
+        if (reply.containsKey("problem")) throw AdminException.read(Json.object(reply.get("problem")));
+        return Optional.of(reply.get("result"));
+    }
+
+    /** Runs the call of a follower. It is never passed on again. */
+    public static byte[] answer(Services services, byte[] request) {
+        try {
+            Map<String, Object> call = Json.readObject(request);
+            Map<String, Object> from = Json.object(call.get("caller"));
+            Caller caller = new Caller(
+                    (String) from.get("user"),
+                    (String) from.get("address"),
+                    from.get("via") + " through a follower",
+                    false);
+            Operation operation = Operations.named((String) call.get("operation"));
+            if (operation.isLocal())
+                throw AdminError.BAD_REQUEST.because(
+                        "'" + operation.name() + "' concerns one broker", "ask that broker itself");
+            Object result = new Gateway(services)
+                    .call(new Call(operation, caller, Json.object(call.get("arguments")), services), false);
+            byte[] answer = Json.text(Map.of("result", result)).getBytes(UTF_8);
+            if (answer.length <= Relay.MOST_BYTES) return answer;
+            throw AdminError.TOO_LARGE.because(
+                    "the answer is too large to be passed on by a follower", "lower the limit, or ask the leader");
+        } catch (RuntimeException e) {
+            return Json.text(Map.of("problem", AdminException.of(e).problem())).getBytes(UTF_8);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package org.larchmq.server.operation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.WrongPasswords;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.message.Names;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Node;
+
+/** Turns passwords, certificates and tickets into bearer tokens, which live in memory only. Any thread. */
+public final class Logins {
+    static final Duration TOKEN_LIFE = Duration.ofHours(12);
+    static final Duration TICKET_LIFE = Duration.ofSeconds(60);
+    static final int MOST_PER_USER = 100;
+    private static final int MOST_REMEMBERED = 10_000;
+
+    private static final Parameter<String> USER = Parameter.text("user", "The name of the user.", Names.MAX_NAME_BYTES)
+            .or("");
+    private static final Parameter<String> PASSWORD =
+            Parameter.text("password", "The password.", 1024).or("");
+    private static final Parameter<String> TICKET = Parameter.text(
+                    "ticket", "A ticket of 'console', in place of user and password.", 100)
+            .or("");
+    public static final List<Parameter<?>> PARAMETERS = List.of(USER, PASSWORD, TICKET);
+
+    private final Authenticator authenticator;
+    private final byte[] ownerSecret;
+    private final LongSupplier nanoTime;
+    private final SecureRandom random = new SecureRandom();
+    /** By the hash of the token, so that the time of a lookup says nothing about it. Guarded by this. */
+    private final Map<String, Grantee> issued = new LinkedHashMap<>();
+
+    private final WrongPasswords wrongPasswords = new WrongPasswords();
+
+    public record Token(String token, long validSeconds) {}
+
+    /** @param verifier of the user's password at the login; a token ends when it changes */
+    private record Grantee(String user, Optional<String> verifier, long endNanos, boolean isTicket) {}
+
+    /** @param ownerSecret the token of whoever can read the data directory */
+    Logins(Authenticator authenticator, String ownerSecret, LongSupplier nanoTime) {
+        this.authenticator = authenticator;
+        this.ownerSecret = ownerSecret.getBytes(UTF_8);
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Logs somebody in by ticket, by password or, when the request has neither, by certificate.
+     *
+     * @param from where the request comes from; its user is not looked at
+     * @throws AdminException UNAUTHENTICATED or TOO_MANY
+     */
+    public Token logIn(Caller from, Map<String, Object> request, Optional<X509Certificate> certificate) {
+        String user = USER.in(request);
+        Optional<String> verifier = verifierOf(user); // first, so that a change during the check voids the token
+        if (user.isEmpty()) {
+            user = TICKET.in(request).isEmpty() ? certified(from, certificate) : redeem(from, TICKET.in(request));
+            verifier = verifierOf(user);
+        } else {
+            byPassword(from, user, PASSWORD.in(request));
+        }
+        authenticator.access().audit().record(AuditEvent.ok(as(user, from), AuditEvent.LOGIN, "", ""));
+        return issue(user, verifier, TOKEN_LIFE);
+    }
+
+    /** Checks a password, without making a token. */
+    public Caller byPassword(Caller from, String user, String password) {
+        Caller caller = as(user, from);
+        boolean isBlocked = wrongPasswords.isBlocked(caller, nanoTime.getAsLong());
+        boolean isRight = !isBlocked
+                && !user.isEmpty()
+                && Node.await(authenticator.authenticate(user, password).toCompletableFuture());
+        if (isBlocked || !wrongPasswords.mayTell(caller, isRight, nanoTime.getAsLong())) {
+            throw refused(
+                    caller,
+                    AdminError.TOO_MANY.because(
+                            "too many wrong passwords have come from " + from.address(), "wait for a minute"));
+        }
+        if (!isRight) {
+            throw refused(
+                    caller,
+                    AdminError.UNAUTHENTICATED.because(
+                            "the user or the password is not accepted",
+                            "check both, or ask an administrator for a new password"));
+        }
+        return caller;
+    }
+
+    /** @throws AdminException UNAUTHENTICATED */
+    public synchronized Caller byToken(Caller from, String token) {
+        if (!token.isEmpty() && MessageDigest.isEqual(ownerSecret, token.getBytes(UTF_8)))
+            return as(Caller.OWNER, from);
+        Grantee grantee = issued.get(hash(token));
+        if (isValid(grantee) && !grantee.isTicket) return as(grantee.user, from);
+        throw refused(
+                from,
+                AdminError.UNAUTHENTICATED.because(
+                        token.isEmpty()
+                                ? "the request has no bearer token"
+                                : "the token has expired, or the broker has restarted",
+                        "log in with POST /api/v1/login, and send 'Authorization: Bearer TOKEN'"));
+    }
+
+    public synchronized void logOut(String token) {
+        issued.remove(hash(token));
+    }
+
+    Token ticket(String user) {
+        return issue(user, verifierOf(user), TICKET_LIFE);
+    }
+
+    private synchronized String redeem(Caller from, String ticket) {
+        Grantee grantee = issued.remove(hash(ticket));
+        if (isValid(grantee) && grantee.isTicket) return grantee.user;
+        throw refused(
+                from,
+                AdminError.UNAUTHENTICATED.because(
+                        "this link was used before, or is older than 60 seconds",
+                        "get a new one with 'larchmq console'"));
+    }
+
+    private String certified(Caller from, Optional<X509Certificate> certificate) {
+        return certificate
+                .flatMap(authenticator::userOf)
+                .filter(user -> !user.equals(Caller.OWNER))
+                .orElseThrow(() -> refused(
+                        from,
+                        AdminError.UNAUTHENTICATED.because(
+                                "the request names no user, and has no certificate of one", "give user and password")));
+    }
+
+    private boolean isValid(Grantee grantee) {
+        return grantee != null
+                && nanoTime.getAsLong() - grantee.endNanos < 0
+                && grantee.verifier.equals(verifierOf(grantee.user));
+    }
+
+    private Optional<String> verifierOf(String user) {
+        return authenticator.access().rules().findUser(user).map(User::verifier);
+    }
+
+    private synchronized Token issue(String user, Optional<String> verifier, Duration life) {
+        List<String> own = issued.keySet().stream()
+                .filter(key -> issued.get(key).user.equals(user))
+                .toList();
+        if (own.size() >= MOST_PER_USER) issued.remove(own.get(0));
+        byte[] secret = new byte[32];
+        random.nextBytes(secret);
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        if (issued.size() >= MOST_REMEMBERED)
+            issued.remove(issued.keySet().iterator().next());
+        issued.put(
+                hash(token),
+                new Grantee(user, verifier, nanoTime.getAsLong() + life.toNanos(), life.equals(TICKET_LIFE)));
+        return new Token(token, life.toSeconds());
+    }
+
+    private AdminException refused(Caller caller, AdminException why) {
+        authenticator
+                .access()
+                .audit()
+                .record(AuditEvent.refused(
+                        caller, AuditEvent.LOGIN, "", why.problem().message()));
+        return why;
+    }
+
+    private static Caller as(String user, Caller from) {
+        return new Caller(user, from.address(), from.via(), false);
+    }
+
+    private static String hash(String text) {
+        return Base64.getEncoder().encodeToString(sha256(text.getBytes(UTF_8)));
+    }
+
+    public static byte[] sha256(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
+        } catch (java.security.NoSuchAlgorithmException e) {
+            throw new AssertionError("every Java has SHA-256", e);
+        }
+    }
+}

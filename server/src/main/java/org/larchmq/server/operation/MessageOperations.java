@@ -1,0 +1,184 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.*;
+import static org.larchmq.server.operation.Parameter.DESTINATION;
+import static org.larchmq.server.operation.Parameter.QUEUE;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.query.MessageListing;
+import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.operation.MessageView.MessageDetails;
+
+/** Operations that look at messages, or send one. */
+public final class MessageOperations {
+    private static final int SHOWN_BODY_BYTES = 64 << 10;
+    private static final int MOST_GROUPS = 200;
+    private static final int MOST_GROUPED = 100_000;
+
+    static final Parameter<String> SELECTOR = Parameter.text("selector", "Only messages that match this JMS selector.")
+            .or("");
+    static final Parameter<String> ORIGIN = Parameter.address(
+                    "origin", "Only messages that were taken out of this destination.")
+            .map(Address::toString)
+            .or("");
+    static final Parameter<String> ABOUT = Parameter.text(
+                    "about", "Only dead letters with this text in their reason or cause.")
+            .or("");
+    static final Parameter<String> PLACE = Parameter.text("place", "One message, by the place that browse shows.")
+            .map(MessageOperations::checkPlace);
+    private static final Parameter<Boolean> LAST =
+            Parameter.flag("last", "Begin one page before the end of the queue.");
+    private static final Parameter<Optional<Long>> SINCE = Parameter.time(
+                    "since", "Begin with the messages sent at this time.")
+            .optional();
+    private static final Parameter<Long> PART = Parameter.number("part", "Which part, from 0.", 0, Integer.MAX_VALUE)
+            .or(0L);
+    private static final Parameter<String> TEXT = Parameter.text("text", "The body.", 128 << 10);
+    private static final Parameter<Map<String, Object>> PROPERTIES =
+            Parameter.values("properties", "Properties of the message.");
+    private static final Parameter<Long> PRIORITY =
+            Parameter.number("priority", "The JMS priority.", 0, 9).or(4L);
+
+    /** A part of a body as it is stored. The parts add up to {@code bodyBytes}, and all have the same {@code id}. */
+    public record BodyPart(String id, int bodyBytes, byte[] base64) {}
+
+    /** Dead letters that came from one destination for one cause. */
+    public record DeadGroup(String queue, String origin, long messages, String reason, String cause) {}
+
+    /** @param grouped how many of the dead letters are in the groups */
+    public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
+
+    private MessageOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                revealing(
+                                "message browse",
+                                "List the messages of a queue in the order of delivery, without taking them.")
+                        .on(QUEUE, Permission.BROWSE)
+                        .with(SELECTOR, ORIGIN, ABOUT, LAST, SINCE)
+                        .paged()
+                        .lists(MessageView.class, MessageOperations::browse),
+                revealing("message show", "Show a message with the first 64 KiB of its body.")
+                        .on(QUEUE, Permission.BROWSE)
+                        .with(PLACE)
+                        .answers(MessageDetails.class, MessageOperations::show),
+                revealing("message body", "Download the body of a message.")
+                        .on(QUEUE, Permission.BROWSE)
+                        .with(PLACE, PART)
+                        .answers(BodyPart.class, MessageOperations::body),
+                changing("message send", "Send a persistent text message.")
+                        .on(DESTINATION, Permission.SEND)
+                        .with(TEXT, PROPERTIES, PRIORITY)
+                        .does(MessageOperations::send),
+                revealing("message dead", "Count the dead letters of all queues by origin and cause.")
+                        .answers(DeadLetters.class, MessageOperations::dead));
+    }
+
+    private static String checkPlace(String text) {
+        if (text.matches("\\d[LM]\\d{1,18}")) return text;
+        throw AdminError.BAD_REQUEST.because(
+                "'" + text + "' is not the place of a message",
+                "give one that 'larchmq message browse' shows, such as 4L120");
+    }
+
+    static MessageFilter filter(Call call) {
+        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT));
+    }
+
+    static Scan.Source<StoredView> stored(Call call, String queue) {
+        var search =
+                new MessageListing.Search(queue, filter(call), call.get(SINCE).orElse(0L), MessageReader.PREVIEW_BYTES);
+        return (from, most) -> call.read(shard -> shard.messages().page(search, from, most));
+    }
+
+    /** Each slice is decoded at once, so that large properties are not kept for a whole page. */
+    static Page<MessageView> page(Call call, String from, int limit) {
+        Scan.Source<StoredView> source = stored(call, call.get(QUEUE).queue());
+        return Scan.page(
+                (next, most) -> source.slice(next, most).map(each -> new MessageReader(each).view()), from, limit);
+    }
+
+    private static Page<MessageView> browse(Call call) {
+        String start = call.get(LAST) ? MessageListing.LAST : MessageListing.FIRST;
+        return page(call, call.after().isEmpty() ? start : call.after(), call.limit());
+    }
+
+    static StoredView find(Call call) {
+        return stored(call, call.get(QUEUE).queue()).slice(call.get(PLACE), 1).items().stream()
+                .findFirst()
+                .orElseThrow(() -> AdminError.NOT_FOUND.because(
+                        "there is no message at " + call.get(PLACE) + " in " + call.get(QUEUE),
+                        "browse the queue again; the message may have been consumed"));
+    }
+
+    private static byte[] part(Call call) {
+        return call.read(shard -> shard.messages()
+                        .bodyPart(
+                                call.get(QUEUE).queue(),
+                                call.get(PLACE),
+                                call.get(PART).intValue()))
+                .orElseThrow(() -> AdminError.NOT_FOUND.because(
+                        "the message at " + call.get(PLACE) + " is gone, or has no part " + call.get(PART),
+                        "browse the queue again"));
+    }
+
+    private static MessageDetails show(Call call) {
+        MessageReader message = new MessageReader(find(call));
+        byte[] first = part(call);
+        return message.details(Arrays.copyOf(first, Math.min(first.length, SHOWN_BODY_BYTES)));
+    }
+
+    private static BodyPart body(Call call) {
+        MessageView message = new MessageReader(find(call)).view();
+        return new BodyPart(message.id(), message.bodyBytes(), part(call));
+    }
+
+    private static Outcome send(Call call) {
+        Address to = call.get(DESTINATION);
+        MessageRef message = TextMessages.encode(
+                call.get(TEXT), call.get(PROPERTIES), call.get(PRIORITY).intValue());
+        call.change(changes -> changes.send(to.isTopic(), to.name(), message));
+        return Outcome.of("Sent " + MessageLayout.messageId(message.producerId(), message.sequence()) + " to " + to, 1);
+    }
+
+    private static DeadLetters dead(Call call) {
+        Map<DeadGroup, Long> counts = new LinkedHashMap<>();
+        Scan scan = new Scan();
+        long all = 0;
+        for (String name : call.read(shard -> shard.listings().deadLetterQueues())) {
+            DestinationView queue = call.destination(new Address(false, name));
+            all += queue.unsettled();
+            scan.visit(
+                    stored(call, name),
+                    MessageListing.FIRST,
+                    MOST_GROUPED,
+                    message -> message.trail().filter(Trail::isDeadLetter).ifPresent(trail -> {
+                        DeadGroup key = new DeadGroup(
+                                queue.destination(), MessageReader.origin(trail), 0, trail.reason(), trail.cause());
+                        if (counts.size() < MOST_GROUPS || counts.containsKey(key)) counts.merge(key, 1L, Long::sum);
+                    }));
+        }
+        List<DeadGroup> groups = new ArrayList<>();
+        counts.forEach(
+                (key, messages) -> groups.add(new DeadGroup(key.queue, key.origin, messages, key.reason, key.cause)));
+        groups.sort(Comparator.comparingLong(DeadGroup::messages).reversed());
+        return new DeadLetters(
+                all, groups.stream().mapToLong(DeadGroup::messages).sum(), groups);
+    }
+}

@@ -1,0 +1,23 @@
+package org.larchmq.server.operation;
+
+import java.util.List;
+import java.util.Optional;
+import org.larchmq.server.job.JobView;
+
+/**
+ * What a change has done, or would do.
+ *
+ * @param summary one sentence, which is also the text in the audit file
+ * @param count   messages concerned
+ * @param sample  the first of them, in a dry run
+ * @param job     that does the work, when it may take long
+ */
+public record Outcome(String summary, long count, List<MessageView> sample, Optional<JobView> job) {
+    static Outcome of(String summary) {
+        return of(summary, 0);
+    }
+
+    static Outcome of(String summary, long count) {
+        return new Outcome(summary, count, List.of(), Optional.empty());
+    }
+}

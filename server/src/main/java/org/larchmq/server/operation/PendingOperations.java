@@ -1,0 +1,192 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.*;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.administration.Changes;
+import org.larchmq.broker.administration.KeyOwner;
+import org.larchmq.broker.bulk.MessageChanges;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.session.Views.KeyView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.ScheduledView;
+import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.server.job.Jobs;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.Words;
+
+/** Operations on what waits for a time or a decision: delayed messages, transactions and ordered keys. */
+final class PendingOperations {
+    private static final Parameter<Optional<Address>> TO = Parameter.address(
+                    "destination", "Only messages to this queue, or topic://NAME.")
+            .optional();
+    private static final Parameter<Optional<Long>> FROM =
+            Parameter.time("from", "Only messages due at this time or later.").optional();
+    private static final Parameter<Optional<Long>> BEFORE =
+            Parameter.time("before", "Only messages due before this time.").optional();
+    private static final Parameter<String> MESSAGE = Parameter.text("id", "The JMSMessageID.");
+    private static final Parameter<Optional<String>> ONE = MESSAGE.optional();
+    private static final Parameter<Long> DUE =
+            Parameter.time("due", "The new delivery time, such as 2030-01-31T08:00:00Z.");
+    private static final Parameter<String> TRANSACTION =
+            Parameter.text("id", "The branch or half message, as list shows it.");
+    private static final Parameter<String> OWNER =
+            Parameter.text("queue", "The name of the queue; with a client id, of a subscription.");
+    private static final Parameter<Optional<String>> CLIENT = Parameter.text(
+                    "client", "The client id of the subscription; empty for none.")
+            .optional();
+    private static final Parameter<String> KEY = Parameter.text("key", "The JMSXGroupID.");
+
+    private PendingOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("schedule list", "List messages whose delivery time has not come, the earliest first.")
+                        .with(TO, FROM, BEFORE)
+                        .paged()
+                        .lists(ScheduledView.class, call -> Scan.page(scheduled(call), call.after(), call.limit())),
+                destroying("schedule cancel", "Cancel one delayed message, or all that match.")
+                        .with(ONE, TO, FROM, BEFORE, JobOperations.DELETE_RATE)
+                        .does(PendingOperations::cancel),
+                changing("schedule move", "Give a delayed message another delivery time.")
+                        .with(MESSAGE, DUE)
+                        .does(PendingOperations::move),
+                reading("transactions list", "List prepared XA branches and undecided half messages.")
+                        .with(Parameter.LIMIT)
+                        .lists(TransactionView.class, call -> call.read(shard -> shard.transactions(call.limit()))),
+                destroying(
+                                "transactions commit",
+                                "Commit in place of a transaction manager or sender that will not return.")
+                        .with(TRANSACTION)
+                        .does(call -> decide(
+                                call, "commit", "Committed", changes -> changes.decide(call.get(TRANSACTION), true))),
+                destroying(
+                                "transactions rollback",
+                                "Roll back in place of a transaction manager or sender that will not return.")
+                        .with(TRANSACTION)
+                        .does(call -> decide(
+                                call,
+                                "roll back",
+                                "Rolled back",
+                                changes -> changes.decide(call.get(TRANSACTION), false))),
+                destroying("transactions forget", "Forget a branch that was decided by hand.")
+                        .with(TRANSACTION)
+                        .does(call ->
+                                decide(call, "forget", "Forgot", changes -> changes.forget(call.get(TRANSACTION)))),
+                revealing("keys list", "List the keys (JMSXGroupID) that consumers hold or that wait after a failure.")
+                        .with(OWNER, CLIENT)
+                        .paged()
+                        .lists(
+                                KeyView.class,
+                                call -> call.read(shard -> shard.keys(owner(call), call.afterNumber(), call.limit()))),
+                changing("keys retry", "Try the first message of a waiting key again now.")
+                        .with(OWNER, KEY, CLIENT)
+                        .does(call -> decideKey(call, false)),
+                changing("keys deadletter", "Give up the first message of a waiting key, so that the key goes on.")
+                        .with(OWNER, KEY, CLIENT)
+                        .does(call -> decideKey(call, true)));
+    }
+
+    private static Scan.Source<ScheduledView> scheduled(Call call) {
+        Optional<Address> to = call.get(TO);
+        var filter = new ScheduleRequest.Filter(
+                to.map(address -> Json.word(address.kind())).orElse(""),
+                to.map(Address::name).orElse(""),
+                call.get(FROM).orElse(Long.MIN_VALUE),
+                call.get(BEFORE).orElse(Long.MAX_VALUE));
+        return (after, most) -> call.read(shard -> shard.schedule(filter, after, most));
+    }
+
+    private static Outcome cancel(Call call) {
+        boolean hasFilter = call.get(TO).isPresent()
+                || call.get(FROM).isPresent()
+                || call.get(BEFORE).isPresent();
+        if (hasFilter == call.get(ONE).isPresent()) {
+            throw AdminError.BAD_REQUEST.because(
+                    "it is not clear which delayed messages are meant",
+                    "give either an id, or any of destination, from and before");
+        }
+        if (hasFilter) return cancelAll(call);
+        MessageId id = MessageId.parse(call.get(MESSAGE));
+        if (!call.isDryRun()) reschedule(call, id, new ScheduleRequest.Cancel(List.of(id)));
+        return call.outcome("cancel", "Cancelled", id.toString(), 1);
+    }
+
+    private static Outcome cancelAll(Call call) {
+        Scan.Source<ScheduledView> source = scheduled(call);
+        String where = call.get(TO).map(to -> " to " + to).orElse("");
+        if (call.isDryRun()) {
+            Scan.Count count = Scan.count(source, "");
+            return Outcome.of("Would cancel " + count + where, count.messages());
+        }
+        long atMost = call.services().node().ask(Administrator::figures).delayed();
+        return call.start(new Jobs.Plan(
+                "cancel delayed messages" + where, atMost, call.get(JobOperations.DELETE_RATE), "", (from, most) -> {
+                    Page<MessageId> page = source.slice(from, most).map(message -> MessageId.parse(message.id()));
+                    List<String> outcomes =
+                            call.change(changes -> changes.reschedule(new ScheduleRequest.Cancel(page.items())));
+                    int cancelled = Collections.frequency(outcomes, "cancelled");
+                    int late = outcomes.size() - cancelled;
+                    return new MessageChanges.Step(
+                            page.next(), cancelled, 0, late, late == 0 ? "" : "their delivery time had come");
+                }));
+    }
+
+    private static Outcome move(Call call) {
+        MessageId id = MessageId.parse(call.get(MESSAGE));
+        String outcome = reschedule(call, id, new ScheduleRequest.Move(id, call.get(DUE)));
+        if (!outcome.equals("moved"))
+            throw AdminError.CONFLICT.because("the message " + id + " was cancelled", "send it again");
+        return Outcome.of(id + " is due at " + Instant.ofEpochMilli(call.get(DUE)), 1);
+    }
+
+    private static String reschedule(Call call, MessageId id, ScheduleRequest request) {
+        String outcome = call.change(changes -> changes.reschedule(request)).get(0);
+        if (outcome.equals("due"))
+            throw AdminError.CONFLICT.because(
+                    "the delivery time of " + id + " has come", "look for it with 'larchmq message browse'");
+        if (outcome.equals("unknown"))
+            throw AdminError.NOT_FOUND.because(
+                    "there is no delayed message " + id, "look it up with 'larchmq schedule list'");
+        return outcome;
+    }
+
+    private static Outcome decide(
+            Call call, String verb, String past, Function<Changes, CompletableFuture<Answer>> decision) {
+        TransactionView found = call.read(shard -> shard.transaction(call.get(TRANSACTION)));
+        if (!call.isDryRun()) call.change(decision);
+        return call.outcome(
+                verb,
+                past,
+                found.id() + ", which sends " + Words.count(found.sends(), "message") + " and consumes "
+                        + found.consumes(),
+                found.sends() + found.consumes());
+    }
+
+    private static KeyOwner owner(Call call) {
+        return call.get(CLIENT)
+                .map(client -> new KeyOwner(true, call.get(OWNER), client))
+                .orElseGet(
+                        () -> new KeyOwner(false, Address.parse(call.get(OWNER)).queue(), ""));
+    }
+
+    private static Outcome decideKey(Call call, boolean deadLetters) {
+        KeyOwner owner = owner(call);
+        call.change(changes -> changes.decideKey(owner, call.get(KEY), deadLetters));
+        return Outcome.of(
+                deadLetters
+                        ? "Moved the first message of the key to the dead letters"
+                        : "The first message of the key is tried again",
+                1);
+    }
+}

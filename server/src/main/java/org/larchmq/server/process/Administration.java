@@ -1,0 +1,169 @@
+package org.larchmq.server.process;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.larchmq.broker.BrokerStartException;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.server.config.AdminSettings;
+import org.larchmq.server.config.Configuration;
+import org.larchmq.server.http.AdminPorts;
+import org.larchmq.server.http.HttpServer;
+import org.larchmq.server.jmx.BrokerBean;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.History;
+import org.larchmq.server.monitor.Node;
+import org.larchmq.server.operation.LeaderCalls;
+import org.larchmq.server.operation.Services;
+import org.larchmq.tls.Tls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs HTTP, JMX and the sampling for charts beside a broker. The port is bound before recovery. Everything else is loaded on
+ * a thread of its own when the first caller connects, or some seconds later, so that it takes no time from the broker's start.
+ */
+public final class Administration implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
+    private static final long LATEST_START_MILLIS = 5_000;
+    private static final int MEMBER_CALLS_AT_ONCE = 64;
+
+    private final Node node;
+    private final Configuration configuration;
+    private final AdminSettings settings;
+    private final Supplier<Configuration> reread;
+    private final String secret;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    /** What was opened, the last first. Guarded by this. */
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    private final CompletableFuture<Services> loaded = new CompletableFuture<>();
+    private final Semaphore memberCalls = new Semaphore(MEMBER_CALLS_AT_ONCE);
+    private AdminPorts ports; // null when admin.port is off
+
+    /**
+     * @param reread reads the configuration again from where it came
+     * @param secret proves that somebody can read the data directory
+     */
+    public Administration(
+            BrokerSettings broker, Configuration configuration, Supplier<Configuration> reread, String secret) {
+        this.node = new Node(broker);
+        this.configuration = configuration;
+        this.settings = configuration.admin();
+        this.reread = reread;
+        this.secret = secret;
+    }
+
+    /** Is to be told how the broker's start and stop go. */
+    public Node node() {
+        return node;
+    }
+
+    String secret() {
+        return secret;
+    }
+
+    /** Where commands on this machine connect; empty when admin.port is off. */
+    public String localUrl() {
+        return ports == null ? "" : ports.localUrl();
+    }
+
+    /** Where everybody else connects; empty when admin.port is off. */
+    public String url() {
+        return ports == null ? "" : ports.url();
+    }
+
+    /**
+     * Takes the port. To be called when the data directory is this broker's.
+     *
+     * @throws BrokerStartException when the port cannot be taken
+     */
+    public synchronized void open(int clientPort) throws BrokerStartException {
+        if (settings.port() != AdminSettings.OFF) {
+            try {
+                ports = AdminPorts.bind(settings);
+            } catch (IOException e) {
+                throw new BrokerStartException(e.getMessage(), e);
+            }
+            opened.push(ports);
+            LOG.info("Console, HTTP API and metrics are at {}; 'larchmq console' logs you in", ports.url());
+            if (!ports.tls() && ports.local() != ports.main()) {
+                LOG.warn(
+                        "Administrators' passwords travel unencrypted to {}. Remedy: set tls.certificate and tls.key",
+                        ports.url());
+            }
+        }
+        ExecutorService threads = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task, "larchmq-admin");
+            thread.setDaemon(true);
+            return thread;
+        });
+        opened.push(threads::shutdown);
+        node.onMemberCall(call -> answerMember(call, threads));
+        threads.execute(() -> run(clientPort));
+    }
+
+    /** An answer without bytes says that the call was not taken. */
+    private CompletableFuture<byte[]> answerMember(byte[] call, Executor threads) {
+        if (closed.getCount() == 0 || !memberCalls.tryAcquire()) return CompletableFuture.completedFuture(new byte[0]);
+        return loaded.thenApplyAsync(services -> LeaderCalls.answer(services, call), threads)
+                .whenComplete((answer, failure) -> memberCalls.release());
+    }
+
+    private void run(int clientPort) {
+        try {
+            if (ports == null) closed.await(LATEST_START_MILLIS, TimeUnit.MILLISECONDS);
+            else ports.awaitCaller(LATEST_START_MILLIS);
+            if (closed.getCount() == 0) return;
+            Services services = Services.of(node, configuration, reread, secret);
+            keep(services.jobs());
+            loaded.complete(services);
+            HttpServer http = ports == null ? null : new HttpServer(ports, services, HttpServer.REQUEST_TIME);
+            if (http != null) keep(http::stop);
+            keep(BrokerBean.register(services, clientPort));
+            do {
+                Optional<Tls> tls = services.monitor().readCertificate();
+                if (http != null && tls.isPresent()) http.use(tls.get());
+                sample(services);
+            } while (!closed.await(History.SAMPLE_SECONDS, TimeUnit.SECONDS));
+        } catch (Exception | LinkageError e) {
+            if (closed.getCount() > 0) LOG.error("Administration has ended; clients are still served", e);
+            close();
+        }
+    }
+
+    private void sample(Services services) {
+        try {
+            if (node.phase() == Node.Phase.SERVING) services.history().sample(node);
+        } catch (AdminException | RejectedExecutionException e) {
+            LOG.debug("The charts lack a sample", e);
+        }
+    }
+
+    private synchronized void keep(AutoCloseable part) {
+        opened.push(part);
+        if (closed.getCount() == 0) close();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed.countDown();
+        while (!opened.isEmpty()) {
+            try {
+                opened.pop().close();
+            } catch (Exception e) {
+                LOG.debug("A part of the administration did not close cleanly", e);
+            }
+        }
+    }
+}

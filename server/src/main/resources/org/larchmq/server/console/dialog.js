@@ -1,0 +1,67 @@
+// Changes: a button opens a form, and what destroys shows its dry run before it can be confirmed.
+import {h} from 'preact';
+import {useLayoutEffect, useRef, useState} from 'preact/hooks';
+import {given, may, post, share, shared} from './api.js';
+import {count} from './format.js';
+import {buttons, code, column, failure, foreign, link, note, submitted, table} from './widgets.js';
+
+/**
+ * A button for an operation, unless the user may not call it. Options: values (fixed parameters), fields (inputs), convert (from
+ * the inputs to parameters), destroys, title, help, then (the address to go to afterwards).
+ * The dialog keeps the values of the click, so that a list which refreshes behind it cannot change what is confirmed.
+ */
+export function action(label, operation, options) {
+  const open = () => share({dialog: {label, operation, ...options}});
+  const deletes = /delete|purge|remove|schedule cancel/.test(operation);
+  return may(operation) && h('button', {type: 'button', class: deletes ? 'deletes' : null, onClick: open}, label);
+}
+
+function noticeOf({summary, job}) {
+  if (!job) return foreign(`${summary}.`);
+  const stayed = job.held + job.failed;
+  return [
+    link('jobs', {}, `Job ${job.id}`), ' (', foreign(job.what), ') ',
+    job.state === 'running' ? 'was started.' : `${job.state}: ${count(job.done, 'message')}. `,
+    stayed > 0 && `${count(stayed, 'message')} stayed: `, job.problem || job.held > 0 && 'consumers hold them.',
+  ];
+}
+
+export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, then}) {
+  const element = useRef();
+  const [{busy, problem, preview}, setState] = useState({});
+  const close = () => element.current?.close();
+
+  async function submit(inputs) {
+    setState({busy: true, preview});
+    try {
+      const parameters = preview?.parameters ?? {...values, ...convert(inputs)};
+      if (destroys && !preview) return setState({preview: {parameters, ...await post(operation, {...parameters, dryRun: true})}});
+      const outcome = await post(operation, parameters);
+      close();
+      if (then) history.pushState(null, '', then);
+      share({dialog: null, notice: noticeOf(outcome), changes: shared.changes + 1});
+    } catch (problem) {
+      setState({problem});
+    }
+  }
+
+  useLayoutEffect(() => {
+    element.current.showModal();
+    if (destroys && fields.length === 0) submit({});
+  }, []);
+
+  return h('dialog', {ref: element, 'aria-labelledby': 'dialog-title', onClose: () => share({dialog: null})},
+    h('form', {onSubmit: submitted(inputs => busy || submit(inputs)), onInput: () => busy || setState({}), 'aria-busy': busy},
+      h('h2', {id: 'dialog-title'}, title ?? label),
+      help && note(help),
+      fields,
+      problem && failure(problem),
+      preview && h('p', {class: 'banner warning', role: 'status'}, foreign(`${preview.summary}.`), ' This cannot be undone.'),
+      preview?.sample.length > 0 && table(
+        [column('For example', row => code(row.id)), column('Body', row => code(row.preview))], preview.sample.slice(0, 3)),
+      buttons(
+        h('button', {type: 'button', onClick: close}, 'Back'),
+        // The second click of a double click on Preview must not confirm.
+        h('button', {class: preview ? 'danger' : 'primary', onClick: event => event.detail > 1 && event.preventDefault()},
+          destroys && !preview ? 'Preview' : label))));
+}

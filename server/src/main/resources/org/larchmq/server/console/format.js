@@ -1,0 +1,47 @@
+// Writes figures for people.
+
+export const number = value => value.toLocaleString('en-US', {maximumFractionDigits: 1});
+
+export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
+
+export const sentence = text => /^(queue|topic):/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+
+export const time = text => text ? new Date(text).toLocaleString(undefined, {dateStyle: 'medium', timeStyle: 'medium'}) : '';
+
+export const isTopic = destination => destination.startsWith('topic://');
+
+export const nameOf = destination => destination.replace(/^(queue|topic):\/\//, '');
+
+export function size(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${number(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+
+export function age(seconds) {
+  if (seconds <= 0) return '–';
+  const [length, unit] = [[86400, 'd'], [3600, 'h'], [60, 'min']].find(([length]) => seconds >= 2 * length) ?? [1, 's'];
+  return `${Math.floor(seconds / length)} ${unit}`;
+}
+
+export const bytesOf = base64 => Uint8Array.from(atob(base64), character => character.charCodeAt(0));
+
+export function hex(bytes) {
+  const lines = [];
+  for (let at = 0; at < bytes.length; at += 16) {
+    const row = [...bytes.subarray(at, at + 16)];
+    const digits = row.map(byte => byte.toString(16).padStart(2, '0')).join(' ');
+    const letters = row.map(byte => byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '.').join('');
+    lines.push(`${at.toString(16).padStart(6, '0')}  ${digits.padEnd(47)}  ${letters}`);
+  }
+  return lines.join('\n');
+}
+
+/** Indents JSON, keeping long numbers as they were written where the browser can; null when the text is not JSON. */
+export function indented(text) {
+  const exact = (name, value, parsed) => typeof value === 'number' && JSON.rawJSON ? JSON.rawJSON(parsed.source) : value;
+  try {
+    return JSON.stringify(JSON.parse(text, exact), null, 2);
+  } catch {
+    return null;
+  }
+}

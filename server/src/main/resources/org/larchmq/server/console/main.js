@@ -1,0 +1,123 @@
+// The frame of the console: login, navigation, notices, and the table of pages.
+import {h, render} from 'preact';
+import {useEffect} from 'preact/hooks';
+import {logIn, logOut, may, share, shared, useAnswer, useShared} from './api.js';
+import {Dialog} from './dialog.js';
+import {href, route} from './route.js';
+import {failure, field, foreign, heading, loaded, note, submitted} from './widgets.js';
+import {Connection, Connections, Subscriptions} from './pages/clients.js';
+import {Destination, Destinations} from './pages/destinations.js';
+import {DeadLetters, Message} from './pages/messages.js';
+import {Overview, Settings} from './pages/overview.js';
+import {Jobs, Schedule, Transactions} from './pages/pending.js';
+import {Audit, Security} from './pages/security.js';
+
+const PAGES = [
+  {name: 'overview', title: 'Overview', view: Overview, needs: 'overview'},
+  {name: 'destinations', title: 'Destinations', view: Destinations, needs: 'destination list'},
+  {name: 'destination', title: 'Destination', view: Destination, needs: 'destination show', below: 'destinations'},
+  {name: 'message', title: 'Message', view: Message, needs: 'message show', below: 'destinations'},
+  {name: 'dead-letters', title: 'Dead letters', view: DeadLetters, needs: 'message dead'},
+  {name: 'schedule', title: 'Schedule', view: Schedule, needs: 'schedule list'},
+  {name: 'subscriptions', title: 'Subscriptions', view: Subscriptions, needs: 'subscription list'},
+  {name: 'connections', title: 'Connections', view: Connections, needs: 'connection list'},
+  {name: 'connection', title: 'Connection', view: Connection, needs: 'connection show', below: 'connections'},
+  {name: 'transactions', title: 'Transactions', view: Transactions, needs: 'transactions list'},
+  {name: 'jobs', title: 'Jobs', view: Jobs, needs: 'job list'},
+  {name: 'security', title: 'Security', view: Security, needs: 'user list'},
+  {name: 'audit', title: 'Audit', view: Audit, needs: 'audit'},
+  {name: 'settings', title: 'Settings', view: Settings, needs: 'settings'},
+];
+const THEME = 'larchmq theme';
+const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
+const focusPage = () => document.querySelector('main')?.focus({preventScroll: true});
+
+function applyTheme() {
+  document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? (systemIsDark.matches ? 'dark' : 'light');
+  share({});
+}
+
+function themeButton() {
+  const other = document.documentElement.dataset.theme === 'dark' ? 'Light' : 'Dark';
+  const choose = () => {
+    localStorage.setItem(THEME, other.toLowerCase());
+    applyTheme();
+  };
+  return h('button', {onClick: choose}, `${other} theme`);
+}
+
+const upgradeBanner = () => shared.outdated && h('p', {class: 'banner warning', role: 'alert'},
+  'The broker was upgraded, and this tab still has the old console. ', h('button', {onClick: () => location.reload()}, 'Reload'));
+
+function Login() {
+  return h('main', {class: 'login'}, h('section', null, h('form', {onSubmit: submitted(logIn)},
+    h('h1', {class: 'brand'}, 'LarchMQ'),
+    upgradeBanner(),
+    shared.loginProblem && failure(shared.loginProblem),
+    field('user', 'User', {required: true, autocomplete: 'username', autofocus: true}),
+    field('password', 'Password', {required: true, type: 'password', autocomplete: 'current-password'}),
+    h('button', {class: 'primary'}, 'Log in'),
+    location.protocol === 'https:' && h('button', {type: 'button', onClick: () => logIn({})}, 'Log in with my certificate'),
+    note('No user yet? On the broker’s machine, ', h('code', null, 'larchmq console --data DIR'), ' prints a link that logs you in.'))));
+}
+
+function sidebar(current) {
+  return h('header', {class: shared.menu ? 'open' : ''},
+    h('button', {class: 'skip', onClick: focusPage}, 'Skip to the page'),
+    h('a', {class: 'brand', href: href('overview')}, 'LarchMQ'),
+    h('button', {class: 'menu', 'aria-expanded': Boolean(shared.menu), onClick: () => share({menu: !shared.menu})}, 'Menu'),
+    h('nav', {'aria-label': 'Pages'}, PAGES.filter(page => !page.below && may(page.needs)).map(({name, title}) =>
+      h('a', {href: href(name), 'aria-current': name === (current?.below ?? current?.name) ? 'page' : null}, title))),
+    h('div', {class: 'account'},
+      note(foreign(shared.me.user === '$local' ? 'Local owner' : shared.me.user), ` · ${shared.me.role}`),
+      themeButton(),
+      h('button', {onClick: logOut}, 'Log out')));
+}
+
+function content(page) {
+  if (!page) return [heading('Not found'), failure({message: 'there is no such page', remedy: 'choose one from the menu'})];
+  if (may(page.needs)) return h(page.view, {values: route().values});
+  return [heading(page.title), failure({message: 'your role does not allow this page', remedy: 'ask an administrator for another role'})];
+}
+
+function Frame() {
+  const page = PAGES.find(each => each.name === route().page);
+  const identity = useAnswer('whoami');
+  useEffect(() => {
+    document.title = `${page?.title ?? 'Not found'} · LarchMQ`;
+    scrollTo(0, 0);
+    focusPage();
+  }, [page]);
+  if (!identity.answer) return h('main', {class: 'login'}, loaded(identity));
+  shared.me = identity.answer;
+  return h('div', {class: 'frame'},
+    sidebar(page),
+    h('main', {tabindex: -1},
+      upgradeBanner(),
+      content(page),
+      h('div', {class: 'notice', role: 'status'}, shared.notice && h('p', {class: 'banner ok'},
+        h('span', null, shared.notice), h('button', {onClick: () => share({notice: ''})}, 'Dismiss'))),
+      shared.dialog && h(Dialog, shared.dialog)));
+}
+
+function Console() {
+  useShared();
+  return shared.token ? h(Frame, {key: shared.token}) : h(Login, {problem: shared.loginProblem});
+}
+
+async function followAddress() {
+  const {page, values} = route();
+  if (page === 'login') {
+    history.replaceState(null, '', href('overview')); // keeps the ticket out of the browser's history
+    if (values.ticket) await logIn({ticket: values.ticket});
+  }
+  share({notice: '', dialog: null, menu: false});
+}
+
+applyTheme();
+systemIsDark.addEventListener('change', applyTheme);
+addEventListener('hashchange', followAddress);
+await followAddress();
+const root = document.getElementById('console');
+root.replaceChildren();
+render(h(Console), root);

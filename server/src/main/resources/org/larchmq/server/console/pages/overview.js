@@ -1,0 +1,71 @@
+// The broker as a whole: its state, and its settings.
+import {h} from 'preact';
+import {useAnswer} from '../api.js';
+import {charts} from '../chart.js';
+import {action} from '../dialog.js';
+import {count, number, sentence, size, time} from '../format.js';
+import {badge, code, column, field, figure, filters, heading, link, loaded, note, section, table, tiles} from '../widgets.js';
+
+const WORST_FIRST = ['critical', 'warning', 'ok'];
+
+export function Overview() {
+  return [heading('Overview'), loaded(useAnswer('overview'), overview => {
+    const checks = WORST_FIRST.flatMap(status => overview.checks.filter(check => check.status === status));
+    return [
+      h('p', {class: `banner ${checks[0].status}`}, h('strong', null, `${overview.summary}.`),
+        checks.filter(check => check.remedy && check.name !== 'ready').map(check => ` ${check.detail}.`)),
+      overview.phase === 'recovering' && h('progress', {max: 100, value: overview.recoveredPercent, 'aria-label': 'Recovery'}),
+      overview.backlog && h(Figures, overview),
+      overview.cluster && section(`Cluster ${overview.cluster.name}`, brokers(overview.cluster)),
+      section('Checks', table([
+        column('Check', check => sentence(check.name.replace('-', ' '))),
+        column('Status', check => badge(check.status, check.status)),
+        {...column('Finding', 'detail'), kind: 'wide'},
+        checks[0].remedy && {...column('What to do', 'remedy'), kind: 'wide'},
+      ], checks)),
+      note(`LarchMQ ${overview.version}, running since ${time(overview.started)}`),
+    ];
+  })];
+}
+
+function Figures({backlog, store, connections}) {
+  const history = useAnswer('history');
+  const latest = history.answer?.items.at(-1);
+  return [
+    tiles(
+      ['In per second', latest ? number(latest.inPerSecond) : '–', latest && `${number(latest.outPerSecond)} out`],
+      ['Unsettled', link('destinations', {sort: 'unsettled'}, number(backlog.unsettled)), count(backlog.deadLetters, 'dead letter')],
+      ['Queues', link('destinations', {kind: 'queue'}, number(backlog.queues)), count(backlog.topics, 'topic')],
+      ['Connections', link('connections', {}, number(connections)), count(backlog.consumers, 'consumer')],
+      ['Disk free', size(store.diskFreeBytes), `the log has ${size(store.logBytes)}`],
+      ['Message memory', size(store.memoryBytes), `of ${size(store.memoryLimitBytes)}`]),
+    charts(history),
+  ];
+}
+
+const brokers = cluster => table([
+  column('Broker', 'broker'),
+  column('Role', 'role'),
+  column('State', ({state}) => badge(state, {away: 'critical', behind: 'warning'}[state] ?? 'ok')),
+  column('Clients connect to', 'clients'),
+  column('Version', 'version'),
+  figure('Behind', broker => size(broker.behindBytes)),
+], cluster.brokers);
+
+export const SETTING_COLUMNS = [
+  column('Setting', 'name'),
+  column('Value', setting => code(setting.value)),
+  column('Origin', ({origin}) => h('bdi', {class: origin === 'default' ? 'note' : ''}, origin)),
+];
+
+export function Settings({values: {search = '', only}}) {
+  const isShown = ({name, origin}) => name.toLowerCase().includes(search.toLowerCase()) && !(only && origin === 'default');
+  return [
+    heading('Settings',
+      action('Set log level', 'logs level', {fields: [field('level', 'Level', {options: ['debug', 'info', 'warn', 'error'], value: 'info'})]}),
+      action('Reload', 'reload', {help: 'Reads larchmq.yaml again, checks all of it, and says what needs a restart.'})),
+    h('section', null,
+      filters('Filter', ['search', 'Name contains'], ['only', 'Show', {options: [['', 'All'], ['changed', 'Changed from the default']]}]),
+      loaded(useAnswer('settings'), ({items}) => table(SETTING_COLUMNS, items.filter(isShown), 'No setting matches.'))),
+  ];
+}

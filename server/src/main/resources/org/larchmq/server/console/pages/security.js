@@ -1,0 +1,100 @@
+// Users, roles and permissions, and the audit file.
+import {h} from 'preact';
+import {given, useAnswer} from '../api.js';
+import {action} from '../dialog.js';
+import {number, sentence, time} from '../format.js';
+import {actions, badge, code, column, field, figure, filters, foreign, heading, list, loaded, note, section} from '../widgets.js';
+
+const PERMISSIONS = ['send', 'consume', 'browse', 'create', 'delete', 'manage'];
+
+function Verdict(question) {
+  return loaded(useAnswer('permission test', question), ({allowed, reason}) =>
+    h('p', {class: `banner ${allowed ? 'ok' : 'warning'}`, role: 'status'}, h('strong', null, allowed ? 'Yes. ' : 'No. '),
+      sentence(reason).split('`').map((part, index) => index % 2 ? code(part) : part), '.'));
+}
+
+const userAction = (label, known) => action(label, 'user set', {
+  title: known && ['Change ', foreign(known.user)],
+  values: known && {user: known.user},
+  fields: [
+    !known && field('user', 'Name', {required: true}),
+    field('password', known ? 'New password (empty keeps the old one)' : 'Password', {type: 'password', autocomplete: 'new-password'}),
+    field('roles', 'Roles, with commas between them', {value: known?.roles.join(', '), placeholder: 'viewer'}),
+  ],
+  convert: inputs => ({...given(inputs), roles: inputs.roles.split(',').map(role => role.trim()).filter(Boolean)}),
+});
+
+const users = () => section('Users', list('user list', {
+  empty: 'There are no users yet.',
+  columns: [
+    column('User', row => [foreign(row.user), !row.hasPassword && badge('certificate only')]),
+    column('Roles', row => row.roles.join(', ')),
+    column('Limits', row => Object.entries(row.limits).map(([name, value]) => `${name} ${number(value)}`).join(', ') || 'none'),
+    actions(row => [userAction('Change', row), action('Remove', 'user remove', {values: {user: row.user}, destroys: true})]),
+  ],
+}), userAction('Add user'));
+
+const roles = () => section('Roles', list('role list', {
+  columns: [
+    column('Role', row => [foreign(row.role), row.builtIn && badge('built in')]),
+    figure('Rules', 'rules'),
+    actions(({role, builtIn}) => [
+      !builtIn && action('Remove', 'role remove', {values: {role}, destroys: true}),
+      action('Grant', 'permission grant', {
+        title: ['Grant to ', foreign(role)],
+        help: 'In a pattern, * stands for one word, # for the rest, and ${user} for the name of the user.',
+        values: {role},
+        fields: [
+          field('permissions', `Permissions (${PERMISSIONS.join(', ')})`, {required: true, placeholder: 'send,consume'}),
+          field('pattern', 'On the destinations', {required: true, placeholder: 'orders.#'}),
+        ],
+      }),
+    ]),
+  ],
+}), action('Add role', 'role add', {fields: [field('role', 'Name', {required: true})]}));
+
+const permissions = () => section('Permissions', list('permission list', {
+  empty: 'Nothing is granted, so no client may do anything.',
+  columns: [
+    column('Role', 'role'),
+    column('May', row => row.permissions.replaceAll(',', ', ')),
+    column('On', row => code(row.pattern)),
+    actions(row => action('Revoke', 'permission revoke',
+      {values: row, help: `Role ${row.role} loses ${row.permissions} on ${row.pattern}, on open connections too.`})),
+  ],
+}));
+
+export function Security({values: {user, permission, destination, loopback}}) {
+  return [
+    heading('Security'),
+    section('May this user do that?', [
+      filters('Test',
+        ['user', 'User', {required: true}],
+        ['permission', 'Permission', {options: PERMISSIONS}],
+        ['destination', 'Destination', {required: true, placeholder: 'orders.eu'}],
+        ['loopback', 'From', {options: [['', 'Another machine'], ['true', 'The broker’s machine']]}]),
+      user && h(Verdict, {user, permission, destination, loopback}),
+    ]),
+    users(),
+    permissions(),
+    roles(),
+  ];
+}
+
+export function Audit({values: {search}}) {
+  return [heading('Audit'), h('section', null,
+    filters('Filter', ['search', 'Event contains', {placeholder: 'a user, an action or a destination'}]),
+    list('audit', {
+      values: {search},
+      live: false,
+      empty: 'No event matches.',
+      columns: [
+        {...column('Time', event => time(event.time)), kind: 'whole'},
+        {...column('Who', event => [foreign(event.user || 'anonymous'), note(`${event.address} · ${event.via}`)]), kind: 'whole'},
+        {...column('Action', event => event.action), kind: 'whole'},
+        column('Result', ({result}) => badge(result, result === 'ok' ? 'ok' : 'critical')),
+        {...column('What', ({target, detail}) => detail.includes(target) ? detail && foreign(detail) : [foreign(target), note(foreign(detail))]), kind: 'wide'},
+        figure('Count', event => event.count > 0 && number(event.count)),
+      ],
+    }))];
+}

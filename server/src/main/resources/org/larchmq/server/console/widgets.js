@@ -1,0 +1,110 @@
+// The parts that pages are made of. Everything from the broker becomes a text node, never markup.
+import {h} from 'preact';
+import {useAnswer} from './api.js';
+import {isTopic, nameOf, number, sentence} from './format.js';
+import {here, href, route} from './route.js';
+
+export const link = (page, values, ...content) => h('a', {href: href(page, values)}, ...content);
+
+export const badge = (text, tone = '') => h('span', {class: `badge ${tone}`}, text);
+
+/** Isolates a text from a stranger, so that right-to-left characters in it cannot reorder its neighbours. */
+export const foreign = text => h('bdi', null, text);
+
+export const code = text => text !== '' && h('code', null, foreign(text));
+
+export const note = (...content) => h('p', {class: 'note'}, ...content);
+
+export const buttons = (...content) => h('div', {class: 'buttons'}, ...content);
+
+export const destinationLink = name => [link('destination', {name}, foreign(nameOf(name))), isTopic(name) && badge('topic')];
+
+export const heading = (title, ...actions) => h('div', {class: 'heading'}, h('h1', null, title), buttons(...actions));
+
+export const section = (title, content, ...actions) =>
+  h('section', null, h('div', {class: 'heading'}, h('h2', null, title), buttons(...actions)), content);
+
+export const failure = ({message, remedy}, more) =>
+  h('p', {class: 'banner critical', role: 'alert'}, h('strong', null, `${sentence(message)}. `), `${sentence(remedy)}. `, more);
+
+/** Figures in boxes, each [label, value, remark]. */
+export const tiles = (...all) => h('dl', {class: 'tiles'}, all.map(([label, value, remark]) =>
+  h('div', null, h('dt', null, label), h('dd', null, value, h('small', null, remark)))));
+
+/** Names and values, each [label, value]; those without a value are left out. */
+export const facts = all => h('dl', {class: 'facts'}, all.filter(([, value]) => value || value === 0).map(([label, value]) =>
+  [h('dt', null, foreign(label)), h('dd', null, value)]));
+
+/** Links that choose one value of the address; the first is the default. Returns [chosen, links]. */
+export function tabs(name, labels) {
+  const chosen = labels.find(label => label === route().values[name]) ?? labels[0];
+  return [chosen, h('nav', {class: 'tabs', 'aria-label': name}, labels.map(label =>
+    h('a', {href: here({[name]: label}), 'aria-current': label === chosen ? 'true' : null}, label)))];
+}
+
+/** Shows that an answer loads, why it failed, or the answer. */
+export function loaded({answer, problem}, show) {
+  return [
+    problem && failure(problem, answer && 'What you see is out of date.'),
+    answer ? show(answer) : !problem && h('p', {class: 'note', 'aria-busy': 'true'}, 'Loading…'),
+  ];
+}
+
+export const column = (title, cell, sort) => ({title, cell: typeof cell === 'string' ? row => row[cell] && foreign(row[cell]) : cell, sort});
+
+export const figure = (title, cell, sort) =>
+  ({title, cell: typeof cell === 'string' ? row => number(row[cell]) : cell, sort, kind: 'figure'});
+
+export const actions = cell => ({title: 'Actions', cell: row => buttons(cell(row)), kind: 'actions'});
+
+function header({title, sort, kind}) {
+  const isSorted = sort && sort === (route().values.sort ?? 'name');
+  return h('th', {scope: 'col', class: kind, 'aria-sort': isSorted ? (sort === 'name' ? 'ascending' : 'descending') : null},
+    sort ? h('a', {href: here({sort})}, title) : h('span', null, title));
+}
+
+export function table(allColumns, rows, empty) {
+  if (rows.length === 0) return h('p', {class: 'empty'}, empty);
+  const columns = allColumns.filter(Boolean);
+  return h('table', null,
+    h('thead', null, h('tr', null, columns.map(header))),
+    h('tbody', null, rows.map(row => h('tr', null, columns.map(({title, cell, kind}) =>
+      h('td', {class: kind, 'data-label': title}, cell(row) || null))))));
+}
+
+function List({operation, values, columns, empty, live, paged = true}) {
+  const place = `${operation.split(' ')[0]}-after`;
+  const after = route().values[place];
+  return loaded(useAnswer(operation, paged ? {limit: 50, ...values, after} : values, live), ({items, next, total}) => [
+    table(columns, items, next ? 'Nothing was found so far; the next page searches on.' : empty),
+    (after || next || total > items.length) && h('div', {class: 'pager'},
+      total != null && h('span', null, `${items.length} of ${number(total)}`),
+      after && h('a', {href: here({})}, 'First page'),
+      next && h('a', {href: here({[place]: next})}, 'Next page')),
+  ]);
+}
+
+/** A table that the broker sorts, filters and pages. */
+export const list = (operation, options) => h(List, {operation, ...options});
+
+/** A labelled input; with options, each [value, label] or a text, a choice. */
+export function field(name, label, {options, value = '', rows, ...attributes} = {}) {
+  const choices = options?.map(option => Array.isArray(option) ? option : [option, option]);
+  const control = choices
+    ? h('select', {name}, choices.map(([own, text]) => h('option', {value: own, defaultSelected: own === value}, text)))
+    : h(rows ? 'textarea' : 'input', {name, rows, defaultValue: value, autocomplete: 'off', spellcheck: false, ...attributes});
+  return h('label', {key: name + value}, h('span', null, label), control);
+}
+
+/** Handles the submission of a form with its values. */
+export const submitted = handle => event => {
+  event.preventDefault();
+  handle(Object.fromEntries(new FormData(event.target)));
+};
+
+/** A form whose values go into the address; each field is the arguments of field(). */
+export function filters(verb, ...fields) {
+  return h('form', {class: 'filters', onSubmit: submitted(values => location.hash = here(values))},
+    fields.map(([name, label, options]) => field(name, label, {...options, value: route().values[name]})),
+    h('button', null, verb));
+}

@@ -1,0 +1,152 @@
+package org.larchmq.server;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.larchmq.broker.Broker;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.server.cli.LarchCommand;
+import org.larchmq.server.config.Configuration;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.process.Administration;
+import org.larchmq.server.process.RunningBroker;
+import org.larchmq.server.security.LocalSecret;
+import org.larchmq.server.security.Security;
+import org.larchmq.tls.TlsFiles;
+
+/** A broker with its security and administration in the test's process, put together as {@code larchmq start} does it. */
+public final class AdministeredBroker implements AutoCloseable {
+    public static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    public final Path data;
+    public final Administration administration;
+    /** The token of the owner of the data directory. */
+    public final String owner;
+    /** Of every user that {@link #addUser} adds. */
+    public final String password = UUID.randomUUID().toString();
+
+    private final Security security;
+    private final BrokerSettings settings;
+    private Broker broker;
+
+    /** What a command has done. */
+    public record Ran(int exitCode, String out, String err) {}
+
+    /** Does not start it yet. @param sets each key=value; the file larchmq.yaml in the directory counts too */
+    public AdministeredBroker(Path data, String... sets) {
+        this.data = data;
+        List<Configuration.Given> given = Stream.concat(
+                        Stream.of("network.port=0", "store.segmentSize=8MiB", "store.reserved=1MiB"), Stream.of(sets))
+                .map(Configuration.Given::parse)
+                .toList();
+        Supplier<Configuration> read = () ->
+                Configuration.load(Optional.of(data.resolve("larchmq.yaml")).filter(Files::exists), Map.of(), given);
+        LocalSecret secret = LocalSecret.random();
+        owner = secret.text();
+        security = new Security(read.get().security(data), secret, false);
+        settings = read.get().brokerSettings(data, security);
+        administration = new Administration(settings, read.get(), read, owner);
+    }
+
+    public AdministeredBroker start() throws Exception {
+        return start(() -> {});
+    }
+
+    public AdministeredBroker start(Runnable beforeRecovery) throws Exception {
+        broker = Broker.start(settings, port -> {
+            administration.open(port);
+            beforeRecovery.run();
+        });
+        administration.node().started(broker);
+        RunningBroker.here("127.0.0.1", broker.port(), owner)
+                .administeredAt(url())
+                .write(data);
+        return this;
+    }
+
+    public String url() {
+        return administration.localUrl();
+    }
+
+    public int port() {
+        return broker.port();
+    }
+
+    /** Calls an operation as the owner. @param arguments names and values in turn */
+    public Map<String, Object> call(String operation, Object... arguments) throws IOException {
+        return client(owner).call(operation, Json.of(arguments));
+    }
+
+    public List<Map<String, Object>> items(String operation, Object... arguments) throws IOException {
+        return Json.objects(call(operation, arguments).get("items"));
+    }
+
+    public long unsettled(String destination) throws IOException {
+        return (Long)
+                Json.object(call("destination show", "destination", destination).get("figures"))
+                        .get("unsettled");
+    }
+
+    public AdminClient client(String token) {
+        return new AdminClient(url(), TlsFiles.of(null, null, null), token);
+    }
+
+    /** Adds a user, and logs in. */
+    public AdminClient addUser(String name, String... roles) throws IOException {
+        call("user set", "user", name, "password", password, "roles", List.of(roles));
+        return client("").logIn(name, password);
+    }
+
+    /** @param authorization the whole header; empty for none */
+    public HttpResponse<String> http(String method, String path, String authorization, String body) {
+        var request = HttpRequest.newBuilder(URI.create(url() + path))
+                .timeout(Duration.ofMinutes(1))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (!authorization.isEmpty()) request.header("Authorization", authorization);
+        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    /** Asks without a login. */
+    public HttpResponse<String> get(String path) {
+        return http("GET", path, "", "");
+    }
+
+    /** Runs a command with --data. */
+    public Ran larchmq(String... words) {
+        return run(Stream.concat(Stream.of(words), Stream.of("--data", data.toString()))
+                .toArray(String[]::new));
+    }
+
+    public static Ran run(String... words) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = LarchCommand.commandLine(words)
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(words);
+        return new Ran(exitCode, out.toString(), err.toString());
+    }
+
+    @Override
+    public void close() {
+        administration.close();
+        if (broker != null) broker.close();
+        security.close();
+    }
+}

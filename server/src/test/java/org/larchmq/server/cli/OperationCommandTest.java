@@ -1,0 +1,185 @@
+package org.larchmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.Golden;
+import org.larchmq.server.Shop;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Operations;
+
+/** The command line against a running broker. */
+class OperationCommandTest {
+    private static final String MISTAKES = "src/test/resources/mistakes.txt";
+
+    private AdministeredBroker broker;
+    private Shop shop;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        System.setProperty(Contexts.FILE_PROPERTY, data.resolve("contexts.json").toString());
+        broker = new AdministeredBroker(data).start();
+        shop = new Shop(broker.port());
+        shop.send("orders", 3);
+    }
+
+    @AfterEach
+    void stop() {
+        System.clearProperty(Contexts.FILE_PROPERTY);
+        shop.close();
+        broker.close();
+    }
+
+    private String ok(String... words) {
+        Ran ran = broker.larchmq(words);
+        assertThat(ran.exitCode()).as(ran.toString()).isZero();
+        return ran.out();
+    }
+
+    @Test
+    void everyMistakeGetsItsExactTextWithARemedy() throws IOException {
+        shop.subscribe("prices", "eu");
+        shop.context.createSharedDurableConsumer(shop.context.createTopic("prices"), "eu");
+        shop.context.createConsumer(shop.context.createQueue("busy"));
+        String viewer = broker.addUser("vera", "viewer").token();
+        Files.writeString(
+                broker.data.resolve("contexts.json"),
+                Json.text(Json.of("viewer", Json.of("url", broker.url(), "user", "vera", "token", viewer))));
+        StringBuilder transcript = new StringBuilder();
+        for (String line : Files.readAllLines(Path.of(MISTAKES))) {
+            if (line.isEmpty() || line.startsWith(" ")) continue;
+            String answer =
+                    answerTo(line.replace("ADMIN", broker.url()).replace("CLIENTS", "127.0.0.1:" + broker.port()));
+            assertThat(answer).as(line).containsPattern("Remedy: |\"remedy\"|Try: |must be");
+            transcript
+                    .append(line)
+                    .append('\n')
+                    .append(answer.replace("127.0.0.1:" + broker.port(), "CLIENTS")
+                            .indent(2));
+        }
+        Golden.assertFile(MISTAKES, transcript.toString());
+        assertThat(broker.unsettled("orders")).isEqualTo(3);
+    }
+
+    private String answerTo(String line) {
+        String[] words = line.split(" ");
+        if (!words[0].equals("larchmq"))
+            return broker.http(words[0], words[1], "Bearer " + broker.owner, words.length > 2 ? words[2] : "")
+                    .body();
+        Ran ran = AdministeredBroker.run(Stream.of(words)
+                .skip(1)
+                .map(word -> word.equals("DIR") ? broker.data.toString() : word)
+                .toArray(String[]::new));
+        return ran.err() + "exit code " + ran.exitCode();
+    }
+
+    @Test
+    void oddNamesWorkEverywhere() throws IOException {
+        for (String name : List.of(
+                "a/b",
+                "100%",
+                "..",
+                "a b+c&d=e#f?",
+                "שלום\u202E",
+                "<b>'\"",
+                "@pom.xml",
+                "${user.home}",
+                "topic://queue",
+                "ü".repeat(512))) {
+            String queue = name.startsWith("topic") ? "queue://" + name : name;
+            ok("destination", "create", queue);
+            ok("message", "copy", "orders", queue, "--yes");
+            assertThat(ok("message", "browse", queue)).hasLineCount(4);
+            assertThat(broker.items("destination list", "search", name))
+                    .singleElement()
+                    .extracting("destination")
+                    .isEqualTo("queue://" + name);
+            assertThat(ok("destination", "delete", queue, "--yes")).endsWith("with 3 messages\n");
+        }
+    }
+
+    @Test
+    void answersComeAsTableJsonOrYaml() {
+        assertThat(ok("destination", "list")).containsPattern("DESTINATION +UNSETTLED.*\nqueue://orders +3 ");
+        assertThat(ok("destination", "list", "-o", "json")).contains("\"unsettled\": 3");
+        assertThat(ok("destination", "list", "-o", "yaml")).contains("- destination: queue://orders\n");
+        assertThat(ok("status")).containsPattern("connections +1 +\\d+").containsPattern("queue 'orders' +3 ");
+        assertThat(ok("top", "--count", "1")).contains("serving clients", "queue://orders");
+        assertThat(ok("console")).startsWith(broker.url() + "/#/login?ticket=");
+        assertThat(broker.larchmq("message", "browse", "orders", "--limit", "2").err())
+                .contains("Next page: --after");
+    }
+
+    @Test
+    void whatASenderWritesCannotControlTheTerminal() {
+        ok("message", "send", "orders", "\033]0;owned\007", "--properties", "p=\033[2J");
+        assertThat(ok("message", "browse", "orders") + ok("message", "show", "orders", "4L3"))
+                .contains("owned")
+                .doesNotContain("\033", "\007");
+    }
+
+    @Test
+    void aDryRunShowsCountAndSampleAndHeldMessagesMakeAPurgePartial() {
+        assertThat(ok("message", "delete", "orders", "--selector", "region = 'eu'", "--dry-run"))
+                .contains("{\"order\":2,")
+                .endsWith("Would delete 2 messages from queue://orders\n");
+        shop.context.createConsumer(shop.context.createQueue("orders"), "n = 0").receive(60_000);
+        Ran purge = broker.larchmq("destination", "purge", "orders", "--yes", "--rate", "4");
+        assertThat(purge.out()).contains("done: 2 messages", "1 message stayed with consumers");
+        assertThat(purge.exitCode()).isEqualTo(ExitCodes.PARTLY);
+    }
+
+    @Test
+    void whatIsSentEitherWayIsReceivedOnce() throws IOException {
+        assertThat(ok("send", "letters", "one", "two")).isEqualTo("Sent 2 messages\n");
+        ok("message", "send", "letters", "drei ü", "--properties", "JMSXGroupID=a");
+        assertThat(ok("receive", "letters", "--count", "3", "--timeout", "60")).isEqualTo("one\ntwo\ndrei ü\n");
+        assertThat(broker.unsettled("letters")).isZero();
+    }
+
+    @Test
+    void aLargeBodyIsDownloadedWhole() throws IOException {
+        byte[] body = new byte[1_000_000];
+        new Random(1).nextBytes(body);
+        shop.context.createProducer().send(shop.context.createQueue("files"), body);
+        shop.context.commit();
+        ok("message", "copy", "files", "orders", "--yes");
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+        new Exchange(broker.client(broker.owner), null, new Output())
+                .download(Map.of("queue", "orders", "place", "4L3"), new PrintStream(read));
+        assertThat(read.toByteArray()).isEqualTo(body);
+    }
+
+    @Test
+    void everyOperationIsACommandAndOnThePage() throws IOException {
+        String completion = AdministeredBroker.run("completion").out();
+        StringBuilder table = new StringBuilder("| operation | does | needs |\n|---|---|---|\n");
+        for (Operation each : Operations.all()) {
+            if (!each.name().matches("(user|role|permission) .*"))
+                assertThat(completion)
+                        .contains("_picocli_larchmq_" + each.name().replace(' ', '_') + "(");
+            table.append("| `%s`%s | %s | %s |\n"
+                    .formatted(
+                            each.name(),
+                            each.effect() == Operation.Effect.DESTROYS ? " (asks)" : "",
+                            each.summary(),
+                            each.rights()));
+        }
+        Golden.assertPart("../docs/administration.md", table.toString());
+    }
+}

@@ -1,0 +1,474 @@
+package org.larchmq.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.larchmq.server.console.Browser.eventually;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.LarchProcess;
+import org.larchmq.server.Shop;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.process.RunningBroker;
+import org.openqa.selenium.Keys;
+
+/** The console in a real browser, against a broker that is sending and delivering. Runs with {@code mvn -Pconsole verify}. */
+class ConsoleIT {
+    private static final String MARKUP = "<img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>";
+
+    /** A page, the lowest role that sees it, and something that it shows. */
+    private record Visit(String name, String address, ConsoleRole role, String shows) {}
+
+    private static final List<Visit> VISITS = List.of(
+            new Visit("destinations", "destinations", ConsoleRole.VIEWER, "orders.eu"),
+            new Visit("destination", "destination?name=orders.eu", ConsoleRole.VIEWER, "Redelivered"),
+            new Visit(
+                    "destination-settings",
+                    "destination?name=topic://prices&tab=Settings",
+                    ConsoleRole.VIEWER,
+                    "redelivery.delays"),
+            new Visit(
+                    "message",
+                    "message?queue=DLQ&place=4L0&view=JSON",
+                    ConsoleRole.OPERATOR,
+                    "\"item\": \"larch board\""),
+            new Visit("dead-letters", "dead-letters", ConsoleRole.OPERATOR, "out of stock"),
+            new Visit("schedule", "schedule", ConsoleRole.VIEWER, "reminders"),
+            new Visit("subscriptions", "subscriptions", ConsoleRole.VIEWER, "catalogue"),
+            new Visit("connections", "connections", ConsoleRole.VIEWER, "messages sent"),
+            new Visit("connection", "connection?id=1", ConsoleRole.VIEWER, "clicks"),
+            new Visit("transactions", "transactions", ConsoleRole.VIEWER, "1:01:01"),
+            new Visit("jobs", "jobs", ConsoleRole.VIEWER, "copy from"),
+            new Visit(
+                    "security",
+                    "security?user=ann&permission=send&destination=orders.eu",
+                    ConsoleRole.ADMIN,
+                    "lacks the permission"),
+            new Visit("audit", "audit", ConsoleRole.ADMIN, "user.set"),
+            new Visit("settings", "settings?search=store", ConsoleRole.VIEWER, "store.flush"),
+            new Visit("overview", "overview", ConsoleRole.VIEWER, "serving clients"));
+
+    @TempDir
+    private static Path downloads;
+
+    private static Browser browser;
+
+    @TempDir
+    private Path scratch;
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private AdministeredBroker broker;
+    private Shop shop;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = new Browser(downloads);
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        browser.close();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        try {
+            browser.assertClean();
+        } finally {
+            browser.open("about:blank");
+            for (AutoCloseable each : opened) each.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T closeable) {
+        opened.push(closeable);
+        return closeable;
+    }
+
+    private void startAs(ConsoleRole role) throws Exception {
+        broker = keep(new AdministeredBroker(
+                        scratch,
+                        "limits.maxDestinations=200000",
+                        "limits.maxMessage=101MiB",
+                        "store.segmentSize=256MiB"))
+                .start();
+        Shop busy = keep(new Shop(broker.port()));
+        var consumer = busy.context.createConsumer(busy.context.createQueue("clicks"));
+        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+        keep(() -> {
+            load.shutdown();
+            load.awaitTermination(1, TimeUnit.MINUTES);
+        });
+        load.scheduleWithFixedDelay(
+                () -> {
+                    busy.send("clicks", 50);
+                    for (int i = 0; i < 50; i++) consumer.receive(1_000);
+                },
+                0,
+                100,
+                TimeUnit.MILLISECONDS);
+        shop = keep(new Shop(broker.port()));
+        broker.call(
+                "user set",
+                "user",
+                "ann",
+                "password",
+                broker.password,
+                "roles",
+                role == ConsoleRole.NONE ? List.of() : List.of(role.toString()));
+        browser.open(broker.url()).logIn("ann", broker.password);
+    }
+
+    private void fill() throws Exception {
+        shop.giveUp("orders.eu", 3, "out of stock");
+        shop.giveUp("invoices", 2, "unknown tax rate");
+        shop.send("orders.eu", 30);
+        shop.sendDelayed("reminders", 3);
+        shop.subscribe("prices", "catalogue");
+        shop.prepare("payments", 1);
+        broker.call("message copy", "queue", "orders.eu", "target", "invoices");
+        broker.call("history", "destination", "orders.eu");
+    }
+
+    private void assertHolds(String queue, long messages) {
+        eventually(() -> assertThat(broker.unsettled(queue)).isEqualTo(messages));
+    }
+
+    @ParameterizedTest
+    @EnumSource(ConsoleRole.class)
+    void aRoleSeesItsPagesAndNoOthers(ConsoleRole role) throws Exception {
+        startAs(role);
+        fill();
+        for (Visit visit : VISITS) {
+            browser.go(visit.address)
+                    .sees(role.includes(visit.role) ? visit.shows : "Your role does not allow this page");
+            if (role.includes(visit.role))
+                assertThat(browser.all("[role=alert]")).isEmpty();
+            else
+                assertThat(browser.all("header nav a[href='#/" + visit.name + "']"))
+                        .isEmpty();
+            if (role.includes(ConsoleRole.OPERATOR)) continue;
+            assertThat(browser.all("main button")).isSubsetOf("Filter");
+            assertThat(browser.text()).doesNotContain("larch board");
+        }
+    }
+
+    @Test
+    void everyPageIsAccessibleInBothWidthsAndThemes() throws Exception {
+        startAs(ConsoleRole.ADMIN);
+        fill();
+        for (Visit visit : VISITS) browser.go(visit.address).sees(visit.shows).inspect(visit.name);
+        eventually(() -> assertThat(browser.all("canvas")).hasSize(2));
+        browser.go("dead-letters")
+                .click("Redrive")
+                .preview("Would redrive 3 messages")
+                .inspect("dialog");
+        browser.press(Keys.ESCAPE)
+                .clickIn("//header", "Log out")
+                .sees("Password")
+                .type("user", "ann")
+                .type("password", "wrong")
+                .click("Log in")
+                .sees("not accepted")
+                .inspect("login");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPERATOR", "ADMIN"})
+    void everyActionOfAnOperatorWorks(ConsoleRole role) throws Exception {
+        startAs(role);
+        fill();
+        actOnMessages();
+        actOnADestination();
+        actOnWhatIsPending();
+    }
+
+    private void actOnMessages() {
+        browser.go("destinations")
+                .click("Create")
+                .type("name", "archive")
+                .confirm("Create", "Created")
+                .click("orders.eu");
+        browser.click("Next page")
+                .sees("{\"order\":29,")
+                .type("selector", "n < 4")
+                .click("Browse")
+                .sees("{\"order\":3,");
+        browser.click("Copy")
+                .type("target", "nowhere")
+                .preview("no queue 'nowhere'")
+                .type("target", "archive")
+                .preview("Would copy 4")
+                .confirm("Copy", "Job");
+        assertHolds("archive", 4);
+        browser.click("Move").type("target", "archive").preview("Would move 4").confirm("Move", "Job");
+        assertHolds("archive", 8);
+        browser.click("Delete")
+                .type("selector", "n = 9")
+                .preview("Would delete 1 message")
+                .confirm("Delete", "Job");
+        browser.go("message?queue=DLQ&place=4L0")
+                .click("Hex")
+                .sees("7b 22")
+                .click("Redeliver")
+                .confirm("Redeliver", "Job");
+        browser.go("dead-letters")
+                .clickInRow("tax", "Redrive")
+                .preview("Would redrive 2")
+                .confirm("Redrive", "Job");
+        assertHolds("DLQ", 2);
+        browser.go("message?queue=DLQ&place=4L1")
+                .click("Copy")
+                .type("target", "archive")
+                .preview("Would copy 1")
+                .confirm("Copy", "Job");
+        browser.go("message?queue=DLQ&place=4L2")
+                .click("Move")
+                .type("target", "archive")
+                .preview("Would move 1")
+                .confirm("Move", "Job");
+        browser.go("message?queue=DLQ&place=4L1").click("Delete").confirm("Delete", "Job");
+        assertHolds("DLQ", 0);
+        assertHolds("orders.eu", 26);
+    }
+
+    private void actOnADestination() {
+        browser.go("destination?name=archive")
+                .click("Send")
+                .type("text", "by hand")
+                .type("properties", "a=b")
+                .confirm("Send", "Sent ID:")
+                .sees("by hand");
+        browser.click("Pause").confirm("Pause", "Paused").click("Resume").confirm("Resume", "Resumed");
+        browser.click("Settings")
+                .clickInRow("maxDeliveries", "Change")
+                .type("value", "3")
+                .confirm("Change", "to 3")
+                .click("Reset")
+                .confirm("Reset", "Took back");
+        browser.click("Purge").sees("Would delete 11 messages").confirm("Purge", "Job");
+        assertHolds("archive", 0);
+        browser.click("Delete queue").confirm("Delete queue", "Deleted").sees("Total in");
+    }
+
+    private void actOnWhatIsPending() throws Exception {
+        browser.go("schedule?destination=reminders")
+                .click("Reschedule")
+                .type("due", "2099-06-01T12:00")
+                .confirm("Reschedule", "2099");
+        browser.clickInRow("2099", "Cancel message")
+                .confirm("Cancel message", "Cancelled")
+                .click("Cancel all")
+                .confirm("Cancel all", "Job")
+                .sees("No message waits");
+        shop.prepare("payments", 2);
+        browser.go("transactions")
+                .clickInRow("1:01", "Commit")
+                .confirm("Commit", "Committed")
+                .clickInRow("1:02", "Roll back")
+                .confirm("Roll back", "Rolled back");
+        browser.click("Forget").confirm("Forget", "Forgot");
+        browser.go("subscriptions").click("Delete").confirm("Delete", "Deleted").sees("There are no subscriptions");
+        shop.failKey("steps", "first");
+        shop.failKey("steps", "second");
+        browser.go("destination?name=steps&tab=Keys")
+                .clickInRow("first", "Retry")
+                .confirm("Retry", "again")
+                .clickInRow("second", "Give up")
+                .confirm("Give up", "dead letters");
+        shop.send("invoices", 1_000);
+        broker.call("destination purge", "queue", "invoices", "rate", 1);
+        browser.go("jobs").click("Cancel job").confirm("Cancel job", "Job").sees("cancelled");
+        browser.go("connections").clickInRow("Connection 2", "Close").confirm("Close", "Closed connection 2");
+    }
+
+    @Test
+    void anAdministratorManagesAccessAndIsRefusedOnceTheRoleIsGone() throws Exception {
+        startAs(ConsoleRole.ADMIN);
+        browser.go("security").click("Add role").type("role", "shop").confirm("Add role", "Added");
+        browser.clickInRow("shop", "Grant")
+                .type("permissions", "send")
+                .type("pattern", "orders.#")
+                .confirm("Grant", "Granted");
+        browser.click("Add user").type("user", "bob").type("roles", "shop").confirm("Add user", "Added");
+        browser.type("user", "bob")
+                .type("destination", "orders.eu")
+                .click("Test")
+                .sees("Yes. Role 'shop'");
+        browser.clickInRow("orders.#", "Revoke").confirm("Revoke", "Revoked").sees("No. ");
+        browser.clickInRow("bob", "Change")
+                .type("roles", "viewer")
+                .confirm("Change", "Changed")
+                .sees("only\tviewer");
+        browser.clickInRow("bob", "Remove")
+                .confirm("Remove", "Removed user")
+                .clickInRow("shop", "Remove")
+                .confirm("Remove", "Removed role");
+        browser.go("settings")
+                .click("Set log level")
+                .confirm("Set log level", "info")
+                .click("Reload")
+                .confirm("Reload", "valid")
+                .click("Reload");
+        broker.call("user set", "user", "ann", "roles", List.of("viewer"));
+        browser.clickIn("//dialog", "Reload").sees("may not call 'reload'");
+    }
+
+    @Test
+    void markupInNamesBodiesAndReasonsIsShownAndNothingRuns() throws Exception {
+        startAs(ConsoleRole.ADMIN);
+        String name = MARKUP + "/../%#?&שלום" + "x".repeat(900);
+        String encoded = URLEncoder.encode(name, UTF_8);
+        shop.giveUp(name, 1, MARKUP);
+        shop.subscribe(MARKUP, "eu");
+        shop.sendDelayed(name, 1);
+        broker.call("message send", "destination", name, "text", MARKUP, "properties", Map.of("p", MARKUP));
+        for (String page : List.of(
+                "dead-letters",
+                "schedule",
+                "subscriptions",
+                "audit",
+                "message?queue=DLQ&place=4L0",
+                "message?place=4L2&queue=" + encoded,
+                "destination?name=no" + encoded,
+                "destinations")) {
+            assertThat(browser.go(page).sees(MARKUP).all("body img, body script"))
+                    .isEmpty();
+        }
+        browser.inspect("markup");
+        browser.click(name).click("Purge").sees("Would delete 1 message");
+        assertThat(browser.script("return window.owned")).isNull();
+    }
+
+    @Test
+    void theKeyboardIsEnough() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        browser.go("destinations")
+                .sees("clicks")
+                .press(Keys.TAB)
+                .press(Keys.ENTER)
+                .sees("Create a destination")
+                .press("typed")
+                .press(Keys.ENTER)
+                .sees("Created queue://typed");
+        assertThat(browser.script("return document.activeElement.textContent")).isEqualTo("Create");
+    }
+
+    @Test
+    void aRecoveryIsShownAndThenAnEmptyBroker() throws Exception {
+        broker = keep(new AdministeredBroker(scratch));
+        broker.start(() -> {
+            broker.administration.node().recovering(40, 100);
+            browser.open(broker.url() + "/#/login?ticket="
+                            + broker.http("POST", "/api/v1/console", "Bearer " + broker.owner, "")
+                                    .body()
+                                    .split("\"")[3])
+                    .sees("40 %");
+            assertThat(browser.script("return location.hash")).isEqualTo("#/overview");
+            browser.go("destinations").sees("still recovering");
+        });
+        browser.sees("There are no destinations yet");
+        for (String page :
+                List.of("dead-letters", "schedule", "subscriptions", "connections", "transactions", "jobs")) {
+            eventually(() -> assertThat(browser.go(page).all(".empty")).hasSize(1));
+        }
+    }
+
+    @Test
+    void behindAProxyItOutlivesAKillAndTellsOfAnUpgrade() throws Exception {
+        PathProxy proxy = keep(new PathProxy(scratch.resolve("tls")));
+        LarchProcess process = startBehind(proxy);
+        String password = UUID.randomUUID().toString();
+        AdminClient owner =
+                AdminClient.of(RunningBroker.read(scratch.resolve("data")).orElseThrow());
+        owner.call("user set", Map.of("user", "ann", "password", password, "roles", List.of("viewer")));
+        owner.call("destination create", Map.of("destination", "orders"));
+        browser.open(proxy.url() + "#/destinations").logIn("ann", password).sees("orders");
+        process.kill();
+        browser.sees("does not answer", "out of date", "orders").inspect("broker-down");
+        startBehind(proxy);
+        browser.sees("the broker has restarted").logIn("ann", password).sees("Total in", "orders");
+        proxy.upgraded = true;
+        browser.sees("The broker was upgraded");
+    }
+
+    private LarchProcess startBehind(PathProxy proxy) throws Exception {
+        LarchProcess process = keep(LarchProcess.main(
+                scratch, "start", "--data", scratch.resolve("data").toString(), "--port", "0"));
+        process.awaitReady();
+        proxy.brokerUrl =
+                RunningBroker.read(scratch.resolve("data")).orElseThrow().adminUrl();
+        return process;
+    }
+
+    @Test
+    void itCopesWithManyQueuesALongQueueAndAHugeMessage() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        for (int first = 0; first < 100_000; first += 1_000) {
+            IntStream numbers = IntStream.range(first, first + 1_000);
+            broker.administration
+                    .node()
+                    .ask(shard -> CompletableFuture.allOf(
+                            numbers.mapToObj(n -> shard.changes().create(false, "tenant." + n))
+                                    .toArray(CompletableFuture[]::new)));
+        }
+        shop.send("long", 1_000_000);
+        Path original = sendHugeMessage();
+        browser.go("destinations")
+                .sees("50 of 100,003")
+                .type("search", "tenant.9999")
+                .click("Filter")
+                .sees("tenant.99999");
+        browser.go("destinations?sort=unsettled")
+                .sees("1,000,000")
+                .click("long")
+                .type("last", "The last")
+                .click("Browse")
+                .sees("{\"order\":999999,");
+        browser.click("Purge").sees("Would delete 1,000,000 messages");
+        browser.go("message?queue=files&place=4L0")
+                .sees("100 MiB", "beginning of the body")
+                .click("Download");
+        org.awaitility.Awaitility.await()
+                .atMost(Duration.ofMinutes(10))
+                .until(() -> downloads.toFile().list((directory, name) -> name.endsWith(".bin")).length == 1);
+        eventually(() -> assertThat(Files.mismatch(
+                        original,
+                        downloads
+                                .toFile()
+                                .listFiles((directory, name) -> name.endsWith(".bin"))[0]
+                                .toPath()))
+                .isEqualTo(-1));
+    }
+
+    private Path sendHugeMessage() throws IOException {
+        byte[] body = new byte[100 << 20];
+        new SplittableRandom(1).nextBytes(body);
+        shop.context.createProducer().send(shop.context.createQueue("files"), body);
+        shop.context.commit();
+        return Files.write(scratch.resolve("original"), body);
+    }
+}

@@ -1,0 +1,139 @@
+package org.larchmq.server.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.session.Views.Backlog;
+import org.larchmq.broker.session.Views.Counts;
+import org.larchmq.broker.session.Views.DestinationView;
+import org.larchmq.broker.session.Views.Figures;
+import org.larchmq.broker.session.Views.Peak;
+import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.Golden;
+import org.larchmq.server.Shop;
+import org.larchmq.server.config.AdminSettings;
+import org.larchmq.server.json.Json;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
+
+class MetricsTest {
+    private static String scrape(AdministeredBroker broker, String pattern, String authorization) {
+        return broker.http("GET", "/metrics?destination=" + pattern, authorization, "")
+                .body();
+    }
+
+    @Test
+    void theOutputIsWhatThePageListsAndHasWhatAlertsAndDashboardUse(@TempDir Path data) throws Exception {
+        TlsFiles tls = SelfSigned.write(data.resolve("tls"), List.of("localhost"), 30);
+        try (var broker = new AdministeredBroker(
+                                data.resolve("data"), "tls.certificate=" + tls.certificate(), "tls.key=" + tls.key())
+                        .start();
+                Shop shop = new Shop(broker.port())) {
+            shop.giveUp("orders", 2, "no stock");
+            shop.send("a\"b\\", 3);
+            shop.subscribe("prices", "eu");
+            broker.addUser("prometheus", "viewer");
+            String all = broker.get("/metrics").body()
+                    + scrape(
+                            broker,
+                            "*",
+                            "Basic "
+                                    + Base64.getEncoder()
+                                            .encodeToString(("prometheus:" + broker.password).getBytes(UTF_8)));
+            Files.writeString(Path.of("target/metrics.txt"), all); // for promtool
+            assertThat(all)
+                    .contains(
+                            "larchmq_messages_unsettled 6.0",
+                            "larchmq_messages_dead_lettered_total 2.0",
+                            "larchmq_check_status{check=\"dead-letters\"} 1.0",
+                            "larchmq_destination_messages_in_total{destination=\"queue://a\\\"b\\\\\"} 3.0")
+                    .doesNotContainPattern(" -\\d");
+            Golden.assertPart("../docs/metrics.md", table(all));
+            String used = Files.readString(Path.of("../deploy/alerts.yaml"))
+                    + Json.readObject(Files.readAllBytes(Path.of("../deploy/grafana.json")));
+            Pattern.compile("\\b(larchmq|jvm|process)_\\w+")
+                    .matcher(used)
+                    .results()
+                    .forEach(name -> assertThat(all).containsPattern("\n" + name.group() + "[ {]"));
+        }
+    }
+
+    private static String table(String metrics) {
+        return Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\S+ (\\w+)\n(.*)")
+                .matcher(metrics)
+                .results()
+                .map(found -> {
+                    String labels = Pattern.compile("[{,](?!le=)(\\w+)=")
+                            .matcher(found.group(4))
+                            .results()
+                            .map(label -> label.group(1))
+                            .collect(Collectors.joining(", "));
+                    return "| `%s` | %s | %s | %s |\n"
+                            .formatted(found.group(1), found.group(3), labels, found.group(2));
+                })
+                .collect(Collectors.joining("", "| metric | type | labels | meaning |\n|---|---|---|---|\n", ""));
+    }
+
+    @Test
+    void aPatternWithTooManySeriesIsAnError(@TempDir Path data) throws Exception {
+        try (var broker = new AdministeredBroker(data, "store.flush=async").start();
+                Shop shop = new Shop(broker.port())) {
+            for (int i = 0; i < 1_001; i++) shop.send("q." + i, 1);
+            assertThat(scrape(broker, "q.*", "Bearer " + broker.owner)).contains("at most 10000", "narrower pattern");
+            assertThat(scrape(broker, "q.7", "Bearer " + broker.owner).lines().filter(line -> !line.startsWith("#")))
+                    .hasSize(Metrics.SERIES_PER_DESTINATION);
+        }
+    }
+
+    @Test
+    void theHistoryIsBoundedAndNeverNegative() {
+        History history = new History();
+        List<Address> watched = List.of();
+        for (int i = 0; i < 1_000; i++) {
+            Counts counts = new Counts(i % 7, 0, 0, 0, 0, 0, 0);
+            history.watch(
+                    new Address(false, "q" + i), new DestinationView("", 0, 0, 0, 0, 0, false, false, false, counts));
+            watched = history.addTotal(counts, 0);
+        }
+        assertThat(watched).hasSize(History.MOST_DESTINATIONS).contains(new Address(false, "q999"));
+        assertThat(history.ofBroker()).hasSize(History.MOST_SAMPLES).allMatch(sample -> sample.inPerSecond() >= 0);
+    }
+
+    @Test
+    void everyCheckCanFailAndThenHasARemedy() {
+        Peak much = new Peak("queue://orders", 11);
+        Figures figures = new Figures(
+                new Backlog(1, 0, 0, 11, 11, much, much),
+                null,
+                new StoreView(0, 0, 1, false, true, 95, 100),
+                0,
+                0,
+                null);
+        Reading reading = new Reading(
+                Instant.EPOCH,
+                Node.Phase.STOPPING,
+                100,
+                Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0)),
+                Optional.of(figures),
+                Optional.empty(),
+                Optional.of(new Reading.Certificate(Instant.MAX, "the key does not fit")));
+        assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
+                .allMatch(check ->
+                        check.status() != Check.Status.OK && !check.remedy().isEmpty())
+                .extracting(Check::name)
+                .containsExactly(Check.Name.values());
+    }
+}

@@ -1,0 +1,179 @@
+package org.larchmq.server.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.management.JMX;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.Shop;
+import org.larchmq.server.jmx.BrokerMXBean;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.AdminClient;
+
+/** What holds for all operations. */
+class GatewayTest {
+    private AdministeredBroker broker;
+    private Shop shop;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        broker = new AdministeredBroker(data).start();
+        shop = new Shop(broker.port());
+        shop.send("orders", 3);
+    }
+
+    @AfterEach
+    void stop() {
+        shop.close();
+        broker.close();
+    }
+
+    @Test
+    void aPermissionServesForItsDestinationAndADryRunShowsNoContentsWithoutBrowse() throws IOException {
+        broker.call("permission grant", "role", "everybody", "permissions", "manage,consume", "pattern", "orders");
+        AdminClient ann = broker.addUser("ann");
+        assertThat(ann.call("destination purge", Map.of("queue", "orders", "dryRun", true)))
+                .containsEntry("count", 3L)
+                .containsEntry("sample", List.of());
+        assertThatThrownBy(() -> ann.call("message move", Map.of("queue", "orders", "target", "loot")))
+                .hasMessage(
+                        "user 'ann' may not call 'message move'. Remedy: ask an administrator for the role 'operator', or for the permission 'send' on queue://loot");
+        broker.call("message delete", "queue", "orders", "selector", "n = 0");
+        assertThatThrownBy(() -> ann.call("job show", Map.of("id", 1))).hasMessageContaining("may not");
+        ann.call("destination purge", Map.of("queue", "orders"));
+        assertThat(ann.call("job show", Map.of("id", 2, "wait", 10))).containsEntry("state", "done");
+    }
+
+    @Test
+    void noPermissionOpensTheTemporaryQueueOfAnotherConnection() throws Exception {
+        broker.call("permission grant", "role", "everybody", "permissions", "all", "pattern", "#");
+        String replies = shop.context.createTemporaryQueue().getQueueName();
+        AdminClient ann = broker.addUser("ann", "viewer");
+        assertThatThrownBy(() -> ann.call("message move", Map.of("queue", replies, "target", "orders")))
+                .hasMessageContaining("may not");
+    }
+
+    @Test
+    void aTokenFollowsChangesOfItsUser() throws IOException {
+        AdminClient ann = broker.addUser("ann", "operator");
+        ann.call("message browse", Map.of("queue", "orders"));
+        broker.call("user set", "user", "ann", "roles", List.of("viewer"));
+        assertThatThrownBy(() -> ann.call("message browse", Map.of("queue", "orders")))
+                .hasMessageContaining("may not");
+        broker.call("user set", "user", "ann", "password", broker.password + "2");
+        assertThatThrownBy(() -> ann.call("whoami", Map.of())).hasMessageContaining("expired");
+    }
+
+    @Test
+    void theAuditHasChangesLooksAndRefusalsButNoContentsOrSecrets() throws IOException {
+        AdminClient ann = broker.addUser("ann", "operator");
+        ann.call("message send", Map.of("destination", "orders", "text", "confidential"));
+        ann.call("message browse", Map.of("queue", "orders"));
+        assertThatThrownBy(() -> ann.call("message browse", Map.of("queue", "orders", "selector", "a confidential")))
+                .isInstanceOf(AdminException.class);
+        assertThatThrownBy(() -> ann.call("audit", Map.of())).isInstanceOf(AdminException.class);
+        ann.call("destination purge", Map.of("queue", "orders"));
+        ann.call("job show", Map.of("id", 1, "wait", 10));
+        List<Map<String, Object>> events = broker.items("audit");
+        assertThat(events)
+                .filteredOn("user", "ann")
+                .map(event -> event.get("action") + " " + event.get("result") + " " + event.get("count"))
+                .contains(
+                        "login ok 0",
+                        "message.send ok 1",
+                        "message.browse ok 4",
+                        "message.browse failed 0",
+                        "audit refused 0",
+                        "destination.purge ok 4");
+        assertThat(events.toString()).doesNotContain("confidential", broker.password, ann.token());
+    }
+
+    @Test
+    void noDryRunChangesAnything() throws Exception {
+        shop.giveUp("failing", 1, "no stock");
+        shop.sendDelayed("orders", 1);
+        shop.subscribe("prices", "eu");
+        String branch = shop.prepare("payments", 1);
+        broker.call("user set", "user", "ann");
+        broker.call("role add", "role", "shop");
+        Map<String, Object> values = Map.of(
+                "destination",
+                "orders",
+                "queue",
+                "DLQ",
+                "target",
+                "orders",
+                "name",
+                "eu",
+                "user",
+                "ann",
+                "role",
+                "shop");
+        String before = everything();
+        for (Operation each : Operations.all()) {
+            if (each.effect() != Operation.Effect.DESTROYS) continue;
+            Map<String, Object> arguments = Json.of("dryRun", true);
+            for (Parameter<?> parameter : each.parameters()) {
+                if (values.containsKey(parameter.name())) arguments.put(parameter.name(), values.get(parameter.name()));
+                else if (parameter.isRequired()) arguments.put("id", each.name().startsWith("connection") ? 1 : branch);
+            }
+            assertThat(broker.client(broker.owner).call(each.name(), arguments).get("summary"))
+                    .asString()
+                    .startsWith("Would ");
+        }
+        assertThat(everything()).isEqualTo(before);
+    }
+
+    private String everything() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (String what : List.of("destination", "subscription", "connection", "transactions", "job", "user", "role"))
+            all.append(broker.items(what + " list"));
+        return all.toString().replaceAll("Seconds=\\d+", "");
+    }
+
+    @Test
+    void aReloadAppliesWhatItCanAndNamesTheRest() throws IOException {
+        Path file = broker.data.resolve("larchmq.yaml");
+        Files.writeString(file, "checks:\n  lag: 2\nstore:\n  flush: never\n");
+        assertThatThrownBy(() -> broker.call("reload"))
+                .hasMessageContainingAll("larchmq.yaml:4", "nothing was changed");
+        assertThat(broker.larchmq("check", "lag").exitCode()).isZero();
+        Files.writeString(file, "checks:\n  lag: 2\nstore:\n  flush: async\n");
+        assertThat(broker.call("reload"))
+                .containsEntry(
+                        "summary",
+                        "The configuration is valid. In force now: checks.lag. A restart is needed for: store.flush");
+        assertThat(broker.larchmq("check", "lag").exitCode()).isEqualTo(1);
+        assertThat(broker.items("settings"))
+                .contains(Map.of("name", "store.flush", "value", "sync", "origin", "default"));
+    }
+
+    @Test
+    void jmxShowsFiguresAndNeitherChangesNorReveals() throws Exception {
+        broker.get("/health/live");
+        var server = ManagementFactory.getPlatformMBeanServer();
+        ObjectName name = new ObjectName("org.larchmq:type=Broker,port=" + broker.port());
+        org.awaitility.Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> server.isRegistered(name));
+        BrokerMXBean bean = JMX.newMXBeanProxy(server, name, BrokerMXBean.class);
+        assertThat(bean.getUnsettledMessages()).isEqualTo(3);
+        assertThat(bean.getChecks()).containsEntry("ready", "ok");
+        assertThat(bean.query("destination list", "{}")).contains("queue://orders");
+        assertThat(server.getMBeanInfo(name).getAttributes()).noneMatch(attribute -> attribute.isWritable());
+        for (String other : List.of("destination purge", "message browse", "console", "audit")) {
+            assertThatThrownBy(() -> bean.query(other, "{}")).hasMessageContaining("only what a viewer may see");
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.larchmq.server.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
+
+class LoginsTest {
+    private static final Caller HERE = new Caller("", "192.0.2.1", "http", false);
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final Logins logins = new Logins(
+            (user, password) -> CompletableFuture.completedFuture(user.isEmpty() || password.equals("right")),
+            "",
+            nanos::get);
+
+    private String logIn(Caller from, Object... request) {
+        return logins.logIn(from, Json.of(request), Optional.empty()).token();
+    }
+
+    @Test
+    void aTokenEndsAfterTwelveHoursOrWithTheLogout() {
+        String first = logIn(HERE, "user", "ann", "password", "right");
+        String second = logIn(HERE, "user", "ann", "password", "right");
+        logins.logOut(second);
+        assertThatThrownBy(() -> logins.byToken(HERE, second)).isInstanceOf(AdminException.class);
+        nanos.set(TimeUnit.HOURS.toNanos(12) - 1);
+        assertThat(logins.byToken(HERE, first).user()).isEqualTo("ann");
+        nanos.incrementAndGet();
+        assertThatThrownBy(() -> logins.byToken(HERE, first)).hasMessageContaining("expired");
+    }
+
+    @Test
+    void aTicketIsGoodOnceForAMinuteAndIsNoToken() {
+        String ticket = logins.ticket("ann").token();
+        String late = logins.ticket("ann").token();
+        assertThatThrownBy(() -> logins.byToken(HERE, ticket)).isInstanceOf(AdminException.class);
+        assertThat(logins.byToken(HERE, logIn(HERE, "ticket", ticket)).user()).isEqualTo("ann");
+        assertThatThrownBy(() -> logIn(HERE, "ticket", ticket)).hasMessageContaining("used before");
+        nanos.set(TimeUnit.SECONDS.toNanos(60));
+        assertThatThrownBy(() -> logIn(HERE, "ticket", late)).hasMessageContaining("older than");
+    }
+
+    @Test
+    void tenWrongPasswordsBlockThatUserFromThatAddressForAMinute() {
+        for (int i = 0; i < 10; i++)
+            assertThatThrownBy(() -> logins.byPassword(HERE, "ann", "wrong")).hasMessageContaining("not accepted");
+        assertThatThrownBy(() -> logins.byPassword(HERE, "ann", "right")).hasMessageContaining("wait for a minute");
+        logins.byPassword(HERE, "bob", "right");
+        logins.byPassword(new Caller("", "192.0.2.2", "http", false), "ann", "right");
+        nanos.set(TimeUnit.SECONDS.toNanos(61));
+        logins.byPassword(HERE, "ann", "right");
+    }
+
+    @Test
+    void anonymousAccessOfMessagingClientsOpensNothingHere() {
+        assertThatThrownBy(() -> logIn(HERE)).isInstanceOf(AdminException.class);
+        assertThatThrownBy(() -> logins.byPassword(HERE, "", "")).isInstanceOf(AdminException.class);
+        assertThatThrownBy(() -> logins.byToken(HERE, "")).isInstanceOf(AdminException.class);
+    }
+
+    @Test
+    void whoLogsInEndlesslyLosesOnlyTheirOwnOldTokens() {
+        String bob = logIn(HERE, "user", "bob", "password", "right");
+        String ann = logIn(HERE, "user", "ann", "password", "right");
+        for (int i = 0; i < Logins.MOST_PER_USER; i++) logIn(HERE, "user", "ann", "password", "right");
+        assertThatThrownBy(() -> logins.byToken(HERE, ann)).isInstanceOf(AdminException.class);
+        assertThat(logins.byToken(HERE, bob).user()).isEqualTo("bob");
+    }
+}
