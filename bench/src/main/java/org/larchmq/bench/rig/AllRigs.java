@@ -18,6 +18,8 @@ import picocli.CommandLine.Command;
             DiskFull.class,
             BitFlips.class,
             ManyQueues.class,
+            JobKill.class,
+            Watched.class,
             LargeMessages.class,
             TaggedQueue.class,
             ScheduledMessages.class,

@@ -1,10 +1,10 @@
 package org.larchmq.server.config;
 
-import java.util.function.ToLongFunction;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.larchmq.broker.settings.BrokerSettings;
 
 /**
@@ -79,7 +79,10 @@ public record AdminSettings(String host, int port, boolean mayDeviate, boolean t
             if (value >= 0 && value <= HIGHEST_THRESHOLD) return value;
             throw new IllegalArgumentException(key.name() + " must be from 0 to " + HIGHEST_THRESHOLD);
         };
-        Thresholds checks = new Thresholds(threshold.applyAsLong(MAX_DEAD_LETTERS), threshold.applyAsLong(MAX_LAG), threshold.applyAsLong(MAX_AGE) / 1000);
+        Thresholds checks = new Thresholds(
+                threshold.applyAsLong(MAX_DEAD_LETTERS),
+                threshold.applyAsLong(MAX_LAG),
+                threshold.applyAsLong(MAX_AGE) / 1000);
         return new AdminSettings(host, port, portText.equals(SettingKey.AUTO), tls, checks);
     }
 

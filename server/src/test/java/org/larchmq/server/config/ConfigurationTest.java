@@ -118,7 +118,8 @@ class ConfigurationTest {
         Configuration configuration = load(Optional.empty(), texts);
         BrokerSettings settings = configuration.brokerSettings(DATA, Authenticators.NOBODY);
 
-        assertThat(configuration.admin()).isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
+        assertThat(configuration.admin())
+                .isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
                 String name = section.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT) + "."
@@ -283,7 +284,8 @@ class ConfigurationTest {
             assertThatThrownBy(() -> {
                         Configuration configuration = load(Optional.empty(), texts);
                         bind(configuration);
-                        configuration.cluster(false); configuration.admin();
+                        configuration.cluster(false);
+                        configuration.admin();
                     })
                     .isInstanceOf(ConfigException.class)
                     .hasMessageStartingWith("--set: " + key.name() + " must be ");
