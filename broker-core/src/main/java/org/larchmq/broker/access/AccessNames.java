@@ -22,7 +22,7 @@ final class AccessNames {
                     "a " + what + " name has no control characters or invisible ones; leave them out");
         }
         if (name.startsWith("$")) {
-            throw new IllegalArgumentException("names that begin with $ are the broker's own; choose another one");
+            throw new IllegalArgumentException("names that begin with $ belong to the broker; choose another one");
         }
     }
 

@@ -2,6 +2,7 @@ package org.larchmq.server.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
 import picocli.CommandLine.Option;
@@ -19,6 +20,17 @@ final class BrokerTarget {
             paramLabel = "NAME",
             description = "A broker from 'larchmq context list'; the current one if not given.")
     private String context;
+
+    /** Returns the data directory when that names the broker, and nothing answers HTTP there. */
+    Optional<Path> unservedDirectory() throws IOException {
+        if (directory == null || context != null) return Optional.empty();
+        DataOption.checkNoFile(directory);
+        boolean isServed = RunningBroker.read(directory)
+                .filter(broker -> !broker.adminUrl().isEmpty())
+                .flatMap(RunningBroker::process)
+                .isPresent();
+        return isServed ? Optional.empty() : Optional.of(directory);
+    }
 
     /** Returns a client that has logged in. */
     AdminClient client() throws IOException {

@@ -32,12 +32,14 @@ final class RoleCommand extends GroupCommand {
     }
 
     @Command(name = "remove", description = "Remove a role that no user has.", mixinStandardHelpOptions = true)
-    static final class Remove extends RulesCommand {
+    static final class Remove extends RulesCommand.Removal {
         @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
         private String name;
 
         @Override
         void run(RuleEditor editor) throws IOException {
+            editor.rules().withoutRole(name); // refuses before anybody is asked
+            if (!confirm("role '" + name + "'")) return;
             editor.removeRole(name);
             say("Removed role '" + name + "'");
         }

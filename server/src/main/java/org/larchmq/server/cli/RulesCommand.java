@@ -1,10 +1,21 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.larchmq.cluster.member.Directory;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What the commands about users, roles and permissions have in common: where the rules are, and how to answer. */
@@ -13,7 +24,12 @@ abstract class RulesCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private DataOption data;
+    private BrokerTarget target;
+
+    @Mixin
+    private Output output;
+
+    private final List<String> said = new ArrayList<>();
 
     @Mixin
     private SettingOptions settings;
@@ -21,11 +37,27 @@ abstract class RulesCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws IOException {
         try {
-            run(new RulesInFile(settings.load().security(data.usable())));
+            run(editor());
+            PrintWriter out = spec.commandLine().getOut();
+            if (output.isForPeople()) said.forEach(line -> out.println(Tables.printable(line)));
+            else if (!said.isEmpty())
+                output.print(out, Json.of("ok", exitCode() == ExitCodes.OK, "summary", String.join("\n", said)));
             return exitCode();
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCodes.USAGE, e.getMessage(), e);
+            throw new CommandException(ExitCodes.USAGE, AdminException.of(e).getMessage(), e);
         }
+    }
+
+    private RuleEditor editor() throws IOException {
+        Path directory = target.unservedDirectory().orElse(null);
+        if (directory == null) return new RulesOverHttp(target.client());
+        if (Files.isDirectory(directory) && Directory.isMember(NioDisk.readOnly(directory))) {
+            throw new CommandException(
+                    ExitCodes.NOT_RUNNING,
+                    directory + " belongs to a cluster, which keeps its users in its log; start this broker with an"
+                            + " admin.port, or name one that runs");
+        }
+        return new RulesInFile(settings.load().security(directory));
     }
 
     abstract void run(RuleEditor editor) throws IOException;
@@ -35,12 +67,38 @@ abstract class RulesCommand implements Callable<Integer> {
     }
 
     final void say(String line) {
-        spec.commandLine().getOut().println(line);
+        said.add(line);
     }
 
     /** Prints rows below the names of their columns. */
     final void table(List<String> columns, List<List<String>> rows) {
-        say(String.join("\t", columns));
-        for (List<String> row : rows) say(String.join("\t", row));
+        List<Map<String, Object>> items = new ArrayList<>();
+        for (List<String> row : rows) {
+            Map<String, Object> item = new LinkedHashMap<>();
+            for (int i = 0; i < columns.size(); i++) item.put(columns.get(i), row.get(i));
+            items.add(item);
+        }
+        output.print(spec.commandLine().getOut(), Json.of("items", items));
+    }
+
+    /** A command that removes something for good. */
+    abstract static class Removal extends RulesCommand {
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Do not ask.")
+        private boolean isSure;
+
+        @Option(names = "--dry-run", description = "Only say what would happen.")
+        private boolean isDryRun;
+
+        /** Asks the person if that is needed, and returns whether to go on. */
+        final boolean confirm(String what) {
+            if (isDryRun) {
+                say("Would remove " + what);
+                return false;
+            }
+            if (!isSure) Prompts.confirm();
+            return true;
+        }
     }
 }

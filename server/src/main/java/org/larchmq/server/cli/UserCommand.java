@@ -113,7 +113,7 @@ final class UserCommand extends GroupCommand {
             name = "remove",
             description = "Remove a user, and close that user's connections.",
             mixinStandardHelpOptions = true)
-    static final class Remove extends RulesCommand {
+    static final class Remove extends RulesCommand.Removal {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
         private String name;
 
@@ -123,6 +123,7 @@ final class UserCommand extends GroupCommand {
                 throw new CommandException(
                         ExitCodes.FAILED, "there is no user '" + name + "'; `larchmq user list` shows the users");
             }
+            if (!confirm("user '" + name + "'")) return;
             editor.removeUser(name);
             say("Removed user '" + name + "'");
         }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Handler;
@@ -33,9 +34,11 @@ final class Routes extends Handler.Abstract {
     private static final int MOST_BODY_BYTES = 1 << 20;
     private static final int MOST_LOGIN_BYTES = 16 << 10;
     private static final int CALLS_AT_ONCE = 32;
+    private static final int CALLS_PER_USER = 16;
 
     private final Map<String, Route> table = new LinkedHashMap<>();
     private final Semaphore calls = new Semaphore(CALLS_AT_ONCE, true);
+    private final Map<String, Integer> callsOfUser = new ConcurrentHashMap<>();
     private final ConsoleFiles console = new ConsoleFiles();
     private final Services services;
     private final Gateway gateway;
@@ -121,11 +124,24 @@ final class Routes extends Handler.Abstract {
 
     private Reply call(Operation operation, Asked asked) throws IOException, InterruptedException {
         Caller caller = services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
-        return limited(asked, same -> {
+        return limited(caller, asked, same -> {
             Map<String, Object> arguments =
                     operation.method().equals("GET") ? asked.query() : asked.body(MOST_BODY_BYTES);
+            // once more: the token may have ended while its owner held the body back
+            services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
             return Reply.json(200, gateway.call(operation, caller, arguments));
         });
+    }
+
+    /** Keeps one user from taking all places, and so from locking out whoever could stop that. */
+    private Reply limited(Caller caller, Asked asked, Action action) throws IOException, InterruptedException {
+        try {
+            if (callsOfUser.merge(caller.user(), 1, Integer::sum) <= CALLS_PER_USER) return limited(asked, action);
+            throw AdminError.TOO_MANY.because(
+                    caller.who() + " has " + CALLS_PER_USER + " other requests under way", "wait for their answers");
+        } finally {
+            callsOfUser.compute(caller.user(), (user, count) -> count == 1 ? null : count - 1);
+        }
     }
 
     /** Bounds the memory that bodies and answers take. */
@@ -164,6 +180,7 @@ final class Routes extends Handler.Abstract {
                 : services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
         gateway.checkMayList(caller);
         return limited(
+                caller,
                 asked,
                 same -> Reply.of(
                         Metrics.CONTENT_TYPE,

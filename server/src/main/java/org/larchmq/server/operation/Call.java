@@ -73,7 +73,10 @@ record Call(Operation operation, Caller caller, Map<String, Object> arguments, S
     }
 
     boolean may(Permission permission, Address on) {
-        return rules().allows(caller, permission, on.kind(), on.name());
+        // a removed user would otherwise keep what everybody may do
+        boolean exists = caller.user().equals(Caller.OWNER)
+                || rules().findUser(caller.user()).isPresent();
+        return exists && rules().allows(caller, permission, on.kind(), on.name());
     }
 
     <T> T read(Function<Administrator, T> request) {
@@ -93,9 +96,13 @@ record Call(Operation operation, Caller caller, Map<String, Object> arguments, S
     }
 
     Outcome start(Jobs.Plan plan) {
+        Jobs.Steps whileAllowed = (from, most) -> {
+            Gateway.authorize(this);
+            return plan.steps().next(from, most);
+        };
         JobView begun = services.jobs()
                 .start(
-                        plan,
+                        new Jobs.Plan(plan.what(), plan.atMost(), plan.perSecond(), plan.from(), whileAllowed),
                         caller.user(),
                         job -> audit(
                                 job.state() == JobView.State.DONE || job.state() == JobView.State.CANCELLED

@@ -2,9 +2,12 @@ package org.larchmq.server.operation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.message.Trail;
 import org.larchmq.server.json.Json;
@@ -43,7 +46,10 @@ public final class Gateway {
         Operation operation = call.operation();
         boolean isAudited = operation.effect() != Operation.Effect.READS;
         try {
-            if (!call.hasRole(operation.role())) refuseTemporaries(call);
+            if (!call.hasRole(operation.role())) {
+                refuseTemporaries(call);
+                refuseWhatLimitsMiss(call);
+            }
             Object result = operation.handler().apply(call);
             if (isAudited) audit(call, result);
             return result;
@@ -71,6 +77,34 @@ public final class Gateway {
         }
     }
 
+    /** These calls are not counted as a messaging client's are, so a permission must not be a way around a limit. */
+    private static void refuseWhatLimitsMiss(Call call) {
+        Set<UserLimit> limits = call.rules().user(call.caller().user()).limits().keySet();
+        for (Operation.Need need : call.operation().needs()) {
+            if (need.permission() == Permission.CREATE && limits.contains(UserLimit.DESTINATIONS))
+                throw limited(call, UserLimit.DESTINATIONS);
+            if (need.permission() != Permission.SEND) continue;
+            for (UserLimit rate : List.of(UserLimit.MESSAGES_PER_SECOND, UserLimit.BYTES_PER_SECOND)) {
+                if (limits.contains(rate)) throw limited(call, rate);
+            }
+            if (need.on() == Parameter.DESTINATION) continue; // a single message is admitted like any other
+            Address target = call.get(need.on());
+            for (var setting : call.read(shard -> shard.settings(target.isTopic(), target.name()))) {
+                if (setting.name().matches("limit\\.(messages|bytes|age)")
+                        && !setting.value().equals("none")) {
+                    throw limited(call, setting.name() + " of " + target);
+                }
+            }
+        }
+    }
+
+    private static AdminException limited(Call call, Object limit) {
+        return AdminError.FORBIDDEN.because(
+                call.caller().who() + " may not call '" + call.operation().name() + "', which would not keep the limit "
+                        + limit,
+                "use a messaging client, or ask an administrator for the role 'operator'");
+    }
+
     private static void audit(Call call, Object result) {
         if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
         else
@@ -93,7 +127,8 @@ public final class Gateway {
         call.operation().parameters().forEach(call::get);
     }
 
-    private static void authorize(Call call) {
+    /** Checks the caller against the rules as they are now; a job does so before each step. */
+    static void authorize(Call call) {
         Operation operation = call.operation();
         if (call.hasRole(operation.role())) return;
         List<String> missing = operation.needs().stream()

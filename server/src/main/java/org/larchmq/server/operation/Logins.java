@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,9 @@ public final class Logins {
     /** By the hash of the token, so that the time of a lookup says nothing about it. Guarded by this. */
     private final Map<String, Grantee> issued = new LinkedHashMap<>();
 
+    /** When each user last showed a password or a certificate. Guarded by this. */
+    private final Map<String, Long> provedAtNanos = new HashMap<>();
+
     private final WrongPasswords wrongPasswords = new WrongPasswords();
 
     public record Token(String token, long validSeconds) {}
@@ -75,7 +79,16 @@ public final class Logins {
             byPassword(from, user, PASSWORD.in(request));
         }
         authenticator.access().audit().record(AuditEvent.ok(as(user, from), AuditEvent.LOGIN, "", ""));
-        return issue(user, verifier, TOKEN_LIFE);
+        boolean isByTicket = USER.in(request).isEmpty() && !TICKET.in(request).isEmpty();
+        return issue(user, verifier, lifeOfToken(user, isByTicket), false);
+    }
+
+    /** A ticket does not prolong a login, or a stolen token could be renewed for ever. */
+    private synchronized Duration lifeOfToken(String user, boolean isByTicket) {
+        long now = nanoTime.getAsLong();
+        provedAtNanos.values().removeIf(at -> now - at > 2 * TOKEN_LIFE.toNanos());
+        if (!isByTicket) provedAtNanos.put(user, now);
+        return TOKEN_LIFE.minusNanos(now - provedAtNanos.getOrDefault(user, now));
     }
 
     /** Checks a password, without making a token. */
@@ -103,8 +116,10 @@ public final class Logins {
 
     /** @throws AdminException UNAUTHENTICATED */
     public synchronized Caller byToken(Caller from, String token) {
-        if (!token.isEmpty() && MessageDigest.isEqual(ownerSecret, token.getBytes(UTF_8)))
+        if (!token.isEmpty() && MessageDigest.isEqual(ownerSecret, token.getBytes(UTF_8))) {
+            provedAtNanos.put(Caller.OWNER, nanoTime.getAsLong());
             return as(Caller.OWNER, from);
+        }
         Grantee grantee = issued.get(hash(token));
         if (isValid(grantee) && !grantee.isTicket) return as(grantee.user, from);
         throw refused(
@@ -121,7 +136,7 @@ public final class Logins {
     }
 
     Token ticket(String user) {
-        return issue(user, verifierOf(user), TICKET_LIFE);
+        return issue(user, verifierOf(user), TICKET_LIFE, true);
     }
 
     private synchronized String redeem(Caller from, String ticket) {
@@ -154,7 +169,7 @@ public final class Logins {
         return authenticator.access().rules().findUser(user).map(User::verifier);
     }
 
-    private synchronized Token issue(String user, Optional<String> verifier, Duration life) {
+    private synchronized Token issue(String user, Optional<String> verifier, Duration life, boolean isTicket) {
         List<String> own = issued.keySet().stream()
                 .filter(key -> issued.get(key).user.equals(user))
                 .toList();
@@ -164,9 +179,7 @@ public final class Logins {
         String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
         if (issued.size() >= MOST_REMEMBERED)
             issued.remove(issued.keySet().iterator().next());
-        issued.put(
-                hash(token),
-                new Grantee(user, verifier, nanoTime.getAsLong() + life.toNanos(), life.equals(TICKET_LIFE)));
+        issued.put(hash(token), new Grantee(user, verifier, nanoTime.getAsLong() + life.toNanos(), isTicket));
         return new Token(token, life.toSeconds());
     }
 

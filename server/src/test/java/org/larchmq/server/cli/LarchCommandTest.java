@@ -61,7 +61,7 @@ class LarchCommandTest {
                 "repair --data no-such-directory           | 1 | there is no directory no-such-directory",
                 "config --set network.port=70000           | 2 | network.port must be from 0 to 65535",
                 "user remove bob --data no-such-directory  | 1 | there is no user 'bob'",
-                "user add $x --data no-such-directory      | 2 | the broker's own",
+                "user add $x --data no-such-directory      | 2 | belong to the broker",
                 "user                                      | 2 | one of add, set, remove, list is missing",
                 "quickstart                                | 1 | runs from the distribution"
             })
@@ -134,7 +134,7 @@ class LarchCommandTest {
         assertThat(execute("user", "list", "--data", data)).isZero();
         assertThat(out.toString()).containsPattern("alice\\s+yes");
 
-        assertThat(execute("user", "remove", "alice", "--data", data)).isZero();
+        assertThat(execute("user", "remove", "alice", "--yes", "--data", data)).isZero();
         out.getBuffer().setLength(0);
         assertThat(execute("user", "list", "--data", data)).isZero();
         assertThat(out.toString()).doesNotContain("alice");

@@ -74,4 +74,13 @@ class LoginsTest {
         assertThatThrownBy(() -> logins.byToken(HERE, ann)).isInstanceOf(AdminException.class);
         assertThat(logins.byToken(HERE, bob).user()).isEqualTo("bob");
     }
+
+    @Test
+    void ticketsDoNotProlongALogin() {
+        logIn(HERE, "user", "ann", "password", "right");
+        nanos.set(TimeUnit.HOURS.toNanos(11));
+        String renewed = logIn(HERE, "ticket", logins.ticket("ann").token());
+        nanos.set(TimeUnit.HOURS.toNanos(12));
+        assertThatThrownBy(() -> logins.byToken(HERE, renewed)).hasMessageContaining("expired");
+    }
 }

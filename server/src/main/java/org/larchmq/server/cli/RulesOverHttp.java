@@ -1,0 +1,94 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Grant;
+import org.larchmq.broker.access.User;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.process.AdminClient;
+
+/** Edits the rules of a running broker, which checks the caller's role and records each change. */
+record RulesOverHttp(AdminClient client) implements RuleEditor {
+    private static final int PAGE = 500;
+
+    @Override
+    public AccessRules rules() throws IOException {
+        AccessRules rules = AccessRules.CLOSED;
+        for (var role : all("role list")) rules = rules.withRole((String) role.get("role"));
+        for (var grant : all("permission list")) {
+            rules = rules.grant((String) grant.get("role"), Grant.of((String) grant.get("permissions"), (String)
+                    grant.get("pattern")));
+        }
+        return AccessRules.of(all("user list").stream().map(RulesOverHttp::user).toList(), rules.roles());
+    }
+
+    private static User user(Map<String, Object> view) {
+        Map<UserLimit, Long> limits = new EnumMap<>(UserLimit.class);
+        Json.object(view.get("limits")).forEach((name, value) -> limits.put(UserLimit.parse(name), (Long) value));
+        Set<String> roles =
+                ((List<?>) view.get("roles")).stream().map(Object::toString).collect(Collectors.toSet());
+        return new User((String) view.get("user"), (Boolean) view.get("hasPassword") ? "hidden" : "", roles, limits);
+    }
+
+    private List<Map<String, Object>> all(String operation) throws IOException {
+        List<Map<String, Object>> items = new ArrayList<>();
+        Object after = "";
+        do {
+            Map<String, Object> page = client.call(operation, Map.of("after", after, "limit", PAGE));
+            items.addAll(Json.objects(page.get("items")));
+            after = page.getOrDefault("next", "");
+        } while (!after.equals(""));
+        return items;
+    }
+
+    @Override
+    public void putUser(String name, String password, List<String> roles, Map<UserLimit, Long> limits)
+            throws IOException {
+        Map<String, Object> arguments = Json.of("user", name, "password", password, "roles", roles, "limits", limits);
+        arguments.values().removeIf(Objects::isNull);
+        client.call("user set", arguments);
+    }
+
+    @Override
+    public void removeUser(String name) throws IOException {
+        client.call("user remove", Map.of("user", name));
+    }
+
+    @Override
+    public void addRole(String name) throws IOException {
+        client.call("role add", Map.of("role", name));
+    }
+
+    @Override
+    public void removeRole(String name) throws IOException {
+        client.call("role remove", Map.of("role", name));
+    }
+
+    @Override
+    public void grant(String role, Grant grant) throws IOException {
+        client.call("permission grant", arguments(role, grant));
+    }
+
+    @Override
+    public void revoke(String role, Grant grant) throws IOException {
+        client.call("permission revoke", arguments(role, grant));
+    }
+
+    private static Map<String, Object> arguments(String role, Grant grant) {
+        return Map.of(
+                "role",
+                role,
+                "permissions",
+                grant.permissionList(),
+                "pattern",
+                grant.pattern().toString());
+    }
+}

@@ -1,0 +1,141 @@
+package org.larchmq.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Operations;
+
+/**
+ * Every operation against every permission and role, over HTTP and on the command line. The rights are written down here a
+ * second time on purpose. A cell is allowed when the call gets past the check, even if what it names does not exist.
+ */
+class OperationMatrixTest {
+    private static final String CONTEXTS = "larchmq.contexts";
+
+    /** The lowest role, the permissions that serve in its place, and the operations. */
+    private static final String RIGHTS = """
+            none     |              | whoami
+            viewer   |              | overview, status, check, history, settings, console, destination list, destination settings
+            viewer   |              | job list, job show, subscription list, consumer list, connection list, connection show
+            viewer   |              | schedule list, transactions list
+            viewer   | manage       | destination show
+            operator | manage       | destination pause, destination resume, destination purge
+            operator | create       | destination create
+            operator | delete       | destination delete
+            operator | browse       | message browse, message show, message body
+            operator | send         | message send
+            operator | consume      | message delete
+            operator | consume,send | message move
+            operator | browse,send  | message copy
+            operator |              | destination set, destination unset, message dead, message redrive, job cancel
+            operator |              | subscription delete, connection close, schedule cancel, schedule move, keys list, keys retry
+            operator |              | keys deadletter, transactions commit, transactions rollback, transactions forget
+            admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
+            admin    |              | permission list, permission grant, permission revoke, permission test
+            """;
+
+    private static final Map<String, String> VALUES = Map.of(
+            "id",
+            "999",
+            "place",
+            "4L0",
+            "due",
+            "2099-01-01T00:00:00Z",
+            "level",
+            "info",
+            "permission",
+            "send",
+            "permissions",
+            "send",
+            "target",
+            "y");
+
+    private final Map<String, String> tokens = new HashMap<>();
+    private AdministeredBroker broker;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        UsersFile users =
+                new UsersFile(data.resolve("users.yaml")); // the role loopback keeps everything, and must not count
+        for (Matrix.Column column : Matrix.COLUMNS) users.change(column::addTo).join();
+        broker = new AdministeredBroker(data).start();
+        Map<String, Object> contexts = new HashMap<>();
+        for (Matrix.Column column : Matrix.COLUMNS) {
+            String user = column.user();
+            tokens.put(
+                    user, broker.client("").logIn(user, SecuredBroker.PASSWORD).token());
+            contexts.put(user, Json.of("url", broker.url(), "user", user, "token", tokens.get(user)));
+        }
+        System.setProperty(
+                CONTEXTS,
+                Files.writeString(data.resolve("contexts.json"), Json.text(contexts))
+                        .toString());
+    }
+
+    @AfterEach
+    void stop() {
+        System.clearProperty(CONTEXTS);
+        broker.close();
+    }
+
+    @Test
+    void everyOperationNeedsExactlyItsRights() throws Exception {
+        Map<String, String[]> rights = new HashMap<>();
+        RIGHTS.lines().map(line -> line.split(" *\\| *")).forEach(row -> {
+            for (String name : row[2].split(", ")) rights.put(name, row);
+        });
+        assertThat(Operations.all())
+                .extracting(Operation::name)
+                .as("operations that have a row")
+                .containsExactlyInAnyOrderElementsOf(rights.keySet());
+        Matrix http = new Matrix();
+        Matrix commands = new Matrix();
+        for (Operation operation : Operations.all()) {
+            String[] row = rights.get(operation.name());
+            Map<String, String> arguments = new LinkedHashMap<>();
+            for (var parameter : operation.parameters()) {
+                if (parameter.isRequired()) arguments.put(parameter.name(), VALUES.getOrDefault(parameter.name(), "x"));
+            }
+            for (Matrix.Column column : Matrix.COLUMNS) {
+                boolean expected =
+                        column.role().includes(ConsoleRole.named(row[0])) || !row[1].isEmpty() && column.has(row[1]);
+                http.add(operation.name(), column, expected, overHttp(operation, arguments, column.user()));
+                commands.add(operation.name(), column, expected, byCommand(operation, arguments, column.user()));
+            }
+        }
+        http.printAndCheck("HTTP");
+        commands.printAndCheck("Command line");
+    }
+
+    private boolean overHttp(Operation operation, Map<String, String> arguments, String user) throws IOException {
+        try {
+            broker.client(tokens.get(user)).call(operation.name(), arguments);
+            return true;
+        } catch (AdminException e) {
+            assertThat(e.error()).as(operation.name()).isNotIn(AdminError.UNAUTHENTICATED, AdminError.INTERNAL);
+            return e.error() != AdminError.FORBIDDEN;
+        }
+    }
+
+    private static boolean byCommand(Operation operation, Map<String, String> arguments, String user) {
+        String line = operation.name() + " " + String.join(" ", arguments.values()) + " --context " + user;
+        if (operation.effect() == Operation.Effect.DESTROYS) line += " --yes";
+        if (operation.name().equals("user set")) line += " --limit connections=1";
+        return !AdministeredBroker.run(line.split(" +")).err().contains("user '" + user + "' may not call");
+    }
+}
