@@ -1,5 +1,6 @@
 package org.larchmq.servers.speed;
 
+import java.util.function.Supplier;
 import jakarta.ejb.ConcurrencyManagement;
 import jakarta.ejb.ConcurrencyManagementType;
 import jakarta.ejb.Singleton;
@@ -15,7 +16,8 @@ public class Course {
         return lap;
     }
 
-    public Lap lap() {
-        return lap;
+    /** Returns what gives the current lap without a call through the container, which would be measured too. */
+public Supplier<Lap> laps() {
+return () -> lap;
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.servers.speed;
 
+import java.util.function.Supplier;
 import jakarta.annotation.Resource;
 import jakarta.ejb.ActivationConfigProperty;
 import jakarta.ejb.EJB;
@@ -39,10 +40,13 @@ public class Runner implements MessageListener {
     @EJB
     private Course course;
 
+private Supplier<Lap> laps;
+
     @Override
     public void onMessage(Message message) {
         try {
-            Lap lap = course.lap();
+            if (laps == null) laps = course.laps();
+Lap lap = laps.get();
             lap.awaitBegin();
             String text = message.getBody(String.class);
             if (!text.isEmpty()) moveOn(text);
