@@ -56,6 +56,7 @@ final class ConnectionLink implements SessionOutput {
     private final List<Integer> repliesBehindLarge = new ArrayList<>(0);
     private LargeDelivery large;
     private final FrameBuffer out;
+private final EarlyAnswers early = new EarlyAnswers();
     private boolean isTouched;
     private Consumer<ErrorCode> refusalCounter = code -> {};
     private int openFrame = -1;
@@ -162,7 +163,7 @@ final class ConnectionLink implements SessionOutput {
         out.putShort(deliveryCount);
         out.putInt(message.size());
         out.put(message.buffer(), message.at(), message.size());
-        putTrail(trail);
+        if (trail != null) out.putEncoded(trail::encode);
         openCount++;
         openNextSequence = sequence + 1;
     }
@@ -171,12 +172,7 @@ final class ConnectionLink implements SessionOutput {
         return (deliveryCount > 1 ? DeliverFrame.REDELIVERED : 0) | (trail != null ? DeliverFrame.TRAIL : 0);
     }
 
-    private void putTrail(Trail trail) {
-        if (trail == null) return;
-        ByteWriter encoded = new ByteWriter(256);
-        trail.encode(encoded);
-        out.put(encoded.toByteBuffer(), 0, encoded.size());
-    }
+    
 
     /** Sends the head; the body follows as the client takes it, and nothing else is delivered meanwhile. */
     private void deliverLarge(int consumerId, long sequence, int deliveryCount, MessageRef message, Trail trail) {
@@ -196,7 +192,7 @@ final class ConnectionLink implements SessionOutput {
         out.put(buffer, at, headBytes);
         out.patchByte(head + MessageLayout.FLAGS, buffer.get(at + MessageLayout.FLAGS) & ~MessageLayout.FLAG_LARGE);
         out.patchInt(head + MessageLayout.BODY_SIZE, body.bytes());
-        putTrail(trail);
+        if (trail != null) out.putEncoded(trail::encode);
         out.endFrame(mark);
         large = new LargeDelivery(consumerId, sequence, body);
     }
@@ -231,6 +227,7 @@ final class ConnectionLink implements SessionOutput {
     @Override
     public void ended() {
         if (large != null) endLarge();
+if (early.stopWaiting()) touch();
     }
 
     private void openDeliverFrame(int consumerId, long sequence) {
@@ -336,19 +333,7 @@ final class ConnectionLink implements SessionOutput {
     @Override
     public void check(HalfCheck half) {
         int mark = begin(FrameType.HALF_CHECK);
-        out.putShortString(half.group());
-        out.putLong(half.half().producerId());
-        out.putLong(half.half().sequence());
-        out.putLong(half.preparedAtMillis());
-        out.putShort(half.checks());
-        out.putByte(half.isUrgent() ? HalfFrames.URGENT : 0);
-        out.putInt(half.messages().size());
-        for (HalfCheck.Part part : half.messages()) {
-            out.putByte(part.kind().number());
-            out.putShortString(part.destination());
-            out.putInt(part.message().size());
-            out.put(part.message().buffer(), part.message().at(), part.message().size());
-        }
+        HalfMessageFrames.writeCheck(half, out);
         out.endFrame(mark);
     }
 
@@ -361,7 +346,16 @@ final class ConnectionLink implements SessionOutput {
         out.endFrame(mark);
     }
 
-    /** An answer to PING. */
+    int collectedBytes() {
+return out.size();
+}
+
+/** Records that a request was handled; see {@link EarlyAnswers}. */
+void handled(FrameType request, int collectedBeforeBytes) {
+early.handled(request, collectedBeforeBytes, out.size());
+}
+
+/** An answer to PING. */
     void pong(long sentAt, int leaseMillis) {
         int mark = begin(FrameType.PONG);
         out.putLong(sentAt);
@@ -371,10 +365,8 @@ final class ConnectionLink implements SessionOutput {
 
     /** What is known of the cluster. */
     void cluster(ClusterView cluster) {
-        ByteWriter encoded = new ByteWriter(256);
-        cluster.encode(encoded);
         int mark = begin(FrameType.CLUSTER);
-        out.put(encoded.toByteBuffer(), 0, encoded.size());
+out.putEncoded(cluster::encode);
         out.endFrame(mark);
     }
 
@@ -404,7 +396,7 @@ final class ConnectionLink implements SessionOutput {
         closeDeliverFrame();
         writeReceipts();
         if (large != null && channel.isWritable()) writeLarge();
-        if (out.size() == 0) return;
+        if (out.size() == 0 || !early.mustSend(out.size())) return;
         if (channel.isActive()) {
             int bytes = out.size();
             int memoryBytes = out.memoryBytes();

@@ -1,5 +1,7 @@
 package org.larchmq.protocol.larch;
 
+import org.larchmq.message.ByteWriter;
+import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -142,4 +144,10 @@ final class FrameBuffer {
         putString(why);
         endFrame(mark);
     }
+/** Appends a value that encodes itself. */
+void putEncoded(Consumer<ByteWriter> value) {
+ByteWriter encoded = new ByteWriter(256);
+value.accept(encoded);
+put(encoded.toByteBuffer(), 0, encoded.size());
+}
 }

@@ -1,5 +1,6 @@
 package org.larchmq.protocol.larch;
 
+import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -58,4 +59,21 @@ final class HalfMessageFrames implements FrameFamily {
             default -> throw ProtocolException.malformed("a local transaction does not end with " + how);
         };
     }
+
+/** Writes the body of a HALF_CHECK frame. */
+static void writeCheck(HalfCheck half, FrameBuffer out) {
+out.putShortString(half.group());
+        out.putLong(half.half().producerId());
+        out.putLong(half.half().sequence());
+        out.putLong(half.preparedAtMillis());
+        out.putShort(half.checks());
+        out.putByte(half.isUrgent() ? HalfFrames.URGENT : 0);
+        out.putInt(half.messages().size());
+        for (HalfCheck.Part part : half.messages()) {
+            out.putByte(part.kind().number());
+            out.putShortString(part.destination());
+            out.putInt(part.message().size());
+            out.put(part.message().buffer(), part.message().at(), part.message().size());
+        }
+}
 }

@@ -111,7 +111,10 @@ final class ShardSide {
             setClientId(new ByteReader().reset(bytes, from, to));
         } else {
             if (type == FrameType.CLOSE) clientId.free();
-            return endpoint.requests().handle(session, type, bytes, from, to, turn);
+            int collectedBytes = link.collectedBytes();
+boolean isDone = endpoint.requests().handle(session, type, bytes, from, to, turn);
+link.handled(type, collectedBytes);
+return isDone;
         }
         return true;
     }
