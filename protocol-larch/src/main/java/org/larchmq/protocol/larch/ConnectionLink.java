@@ -10,7 +10,6 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.SessionOutput;
-import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
@@ -21,7 +20,6 @@ import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
-import org.larchmq.wire.HalfFrames;
 
 /**
  * Collects what goes to one client and sends it in one write per cycle. Consecutive deliveries to a consumer share a
@@ -56,7 +54,7 @@ final class ConnectionLink implements SessionOutput {
     private final List<Integer> repliesBehindLarge = new ArrayList<>(0);
     private LargeDelivery large;
     private final FrameBuffer out;
-private final EarlyAnswers early = new EarlyAnswers();
+    private final EarlyAnswers early = new EarlyAnswers();
     private boolean isTouched;
     private Consumer<ErrorCode> refusalCounter = code -> {};
     private int openFrame = -1;
@@ -172,8 +170,6 @@ private final EarlyAnswers early = new EarlyAnswers();
         return (deliveryCount > 1 ? DeliverFrame.REDELIVERED : 0) | (trail != null ? DeliverFrame.TRAIL : 0);
     }
 
-    
-
     /** Sends the head; the body follows as the client takes it, and nothing else is delivered meanwhile. */
     private void deliverLarge(int consumerId, long sequence, int deliveryCount, MessageRef message, Trail trail) {
         if (large != null) throw new IllegalStateException("a large message is under way already");
@@ -227,7 +223,7 @@ private final EarlyAnswers early = new EarlyAnswers();
     @Override
     public void ended() {
         if (large != null) endLarge();
-if (early.stopWaiting()) touch();
+        if (early.stopWaiting()) touch();
     }
 
     private void openDeliverFrame(int consumerId, long sequence) {
@@ -347,15 +343,15 @@ if (early.stopWaiting()) touch();
     }
 
     int collectedBytes() {
-return out.size();
-}
+        return out.size();
+    }
 
-/** Records that a request was handled; see {@link EarlyAnswers}. */
-void handled(FrameType request, int collectedBeforeBytes) {
-early.handled(request, collectedBeforeBytes, out.size());
-}
+    /** Records that a request was handled; see {@link EarlyAnswers}. */
+    void handled(FrameType request, int collectedBeforeBytes) {
+        early.handled(request, collectedBeforeBytes, out.size());
+    }
 
-/** An answer to PING. */
+    /** An answer to PING. */
     void pong(long sentAt, int leaseMillis) {
         int mark = begin(FrameType.PONG);
         out.putLong(sentAt);
@@ -366,7 +362,7 @@ early.handled(request, collectedBeforeBytes, out.size());
     /** What is known of the cluster. */
     void cluster(ClusterView cluster) {
         int mark = begin(FrameType.CLUSTER);
-out.putEncoded(cluster::encode);
+        out.putEncoded(cluster::encode);
         out.endFrame(mark);
     }
 

@@ -1,11 +1,11 @@
 package org.larchmq.protocol.larch;
 
-import org.larchmq.message.ByteWriter;
-import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 
@@ -144,10 +144,10 @@ final class FrameBuffer {
         putString(why);
         endFrame(mark);
     }
-/** Appends a value that encodes itself. */
-void putEncoded(Consumer<ByteWriter> value) {
-ByteWriter encoded = new ByteWriter(256);
-value.accept(encoded);
-put(encoded.toByteBuffer(), 0, encoded.size());
-}
+    /** Appends a value that encodes itself. */
+    void putEncoded(Consumer<ByteWriter> value) {
+        ByteWriter encoded = new ByteWriter(256);
+        value.accept(encoded);
+        put(encoded.toByteBuffer(), 0, encoded.size());
+    }
 }

@@ -60,9 +60,9 @@ final class HalfMessageFrames implements FrameFamily {
         };
     }
 
-/** Writes the body of a HALF_CHECK frame. */
-static void writeCheck(HalfCheck half, FrameBuffer out) {
-out.putShortString(half.group());
+    /** Writes the body of a HALF_CHECK frame. */
+    static void writeCheck(HalfCheck half, FrameBuffer out) {
+        out.putShortString(half.group());
         out.putLong(half.half().producerId());
         out.putLong(half.half().sequence());
         out.putLong(half.preparedAtMillis());
@@ -75,5 +75,5 @@ out.putShortString(half.group());
             out.putInt(part.message().size());
             out.put(part.message().buffer(), part.message().at(), part.message().size());
         }
-}
+    }
 }

@@ -112,9 +112,9 @@ final class ShardSide {
         } else {
             if (type == FrameType.CLOSE) clientId.free();
             int collectedBytes = link.collectedBytes();
-boolean isDone = endpoint.requests().handle(session, type, bytes, from, to, turn);
-link.handled(type, collectedBytes);
-return isDone;
+            boolean isDone = endpoint.requests().handle(session, type, bytes, from, to, turn);
+            link.handled(type, collectedBytes);
+            return isDone;
         }
         return true;
     }

@@ -232,53 +232,53 @@ class ConnectionLinkTest {
         assertThat(link.waitingBytes()).isZero();
     }
 
-private void handle(FrameType request, boolean isAnswered) {
-int before = link.collectedBytes();
-if (isAnswered) link.answered(1, Answer.DONE);
-link.handled(request, before);
-}
+    private void handle(FrameType request, boolean isAnswered) {
+        int before = link.collectedBytes();
+        if (isAnswered) link.answered(1, Answer.DONE);
+        link.handled(request, before);
+    }
 
-private void handleBranch(boolean isCommitAnswered) {
-handle(FrameType.XA_START, true);
-handle(FrameType.XA_END, true);
-handle(FrameType.XA_COMMIT, isCommitAnswered);
-link.flush();
-}
+    private void handleBranch(boolean isCommitAnswered) {
+        handle(FrameType.XA_START, true);
+        handle(FrameType.XA_END, true);
+        handle(FrameType.XA_COMMIT, isCommitAnswered);
+        link.flush();
+    }
 
-@Test
-void answersToTheStartAndEndOfBranchesLeaveWithThatToACommit() {
-handleBranch(false);
-handleBranch(false);
-assertThat(types()).isEmpty();
-link.answered(1, Answer.DONE);
-link.flush();
-assertThat(types()).hasSize(5);
-}
+    @Test
+    void answersToTheStartAndEndOfBranchesLeaveWithThatToACommit() {
+        handleBranch(false);
+        handleBranch(false);
+        assertThat(types()).isEmpty();
+        link.answered(1, Answer.DONE);
+        link.flush();
+        assertThat(types()).hasSize(5);
+    }
 
-@Test
-void noOtherAnswerWaitsForTheCommitOfABranch() {
-handleBranch(true);
-assertThat(types()).as("a commit that is refused").hasSize(3);
-handle(FrameType.XA_START, true);
-handleBranch(false);
-assertThat(types()).as("the start of another branch").hasSize(3);
-handleBranch(false);
-link.pong(1, 0);
-link.flush();
-assertThat(types()).endsWith(FrameType.PONG);
-handle(FrameType.XA_START, true);
-handle(FrameType.XA_END, true);
-link.flush();
-assertThat(types()).as("work without a commit").hasSize(2);
-}
+    @Test
+    void noOtherAnswerWaitsForTheCommitOfABranch() {
+        handleBranch(true);
+        assertThat(types()).as("a commit that is refused").hasSize(3);
+        handle(FrameType.XA_START, true);
+        handleBranch(false);
+        assertThat(types()).as("the start of another branch").hasSize(3);
+        handleBranch(false);
+        link.pong(1, 0);
+        link.flush();
+        assertThat(types()).endsWith(FrameType.PONG);
+        handle(FrameType.XA_START, true);
+        handle(FrameType.XA_END, true);
+        link.flush();
+        assertThat(types()).as("work without a commit").hasSize(2);
+    }
 
-@Test
-void answersDoNotWaitBeyondTheEndOfTheirSession() {
-handleBranch(false);
-int before = touched;
-link.ended();
-assertThat(touched).isGreaterThan(before);
-link.flush();
-assertThat(link.collectedBytes()).isZero();
-}
+    @Test
+    void answersDoNotWaitBeyondTheEndOfTheirSession() {
+        handleBranch(false);
+        int before = touched;
+        link.ended();
+        assertThat(touched).isGreaterThan(before);
+        link.flush();
+        assertThat(link.collectedBytes()).isZero();
+    }
 }

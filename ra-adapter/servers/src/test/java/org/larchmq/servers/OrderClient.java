@@ -37,16 +37,20 @@ final class OrderClient {
 
     /** Returns the HTTP status. */
     int place(String id) {
-        return post("/" + id);
+        return place(id, "ada");
+    }
+
+    int place(String id, String customer) {
+        return post("/" + id, customer);
     }
 
     /** Places an order without a distributed transaction. Returns the HTTP status. */
     int placeQuickly(String id) {
-        return post("/quick/" + id);
+        return post("/quick/" + id, "ada");
     }
 
-    private int post(String what) {
-        return ask(HttpRequest.newBuilder(URI.create(orders + what + "?customer=ada"))
+    private int post(String what, String customer) {
+        return ask(HttpRequest.newBuilder(URI.create(orders + what + "?customer=" + customer))
                         .POST(HttpRequest.BodyPublishers.noBody()))
                 .statusCode();
     }

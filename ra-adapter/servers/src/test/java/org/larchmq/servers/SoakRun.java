@@ -28,7 +28,11 @@ import org.slf4j.LoggerFactory;
 class SoakRun {
     private static final Logger LOG = LoggerFactory.getLogger(SoakRun.class);
     private static final int MINUTES = Integer.getInteger("minutes", 6);
-    private static final int ORDERS_PER_SECOND = 20, CLIENTS = 4, OK = 200;
+    private static final int ORDERS_PER_SECOND = 10, CLIENTS = 4, OK = 200;
+
+    /** The orders of one customer are shipped one at a time; several keep several beans at work when the broker dies. */
+    private static final int CUSTOMERS = 20;
+
     private static final Duration BETWEEN_KILLS = Duration.ofMinutes(2), PATIENCE = Duration.ofSeconds(90);
 
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
@@ -54,13 +58,14 @@ class SoakRun {
             OrderClient orders = new OrderClient(bed.server());
             ScheduledExecutorService clients = Executors.newScheduledThreadPool(CLIENTS);
             for (int i = 0; i < CLIENTS; i++) {
-                clients.scheduleAtFixedRate(
+                clients.scheduleWithFixedDelay(
                         () -> place(orders), 0, 1000L * CLIENTS / ORDERS_PER_SECOND, TimeUnit.MILLISECONDS);
             }
             Size first = null;
             Size last = null;
+            long begin = System.nanoTime();
             for (int minute = 0; minute < MINUTES; minute += BETWEEN_KILLS.toMinutes()) {
-                pause(BETWEEN_KILLS);
+                pause(BETWEEN_KILLS.plusMinutes(minute).minusNanos(System.nanoTime() - begin));
                 last = Size.of(bed);
                 if (first == null) first = last;
                 LOG.info("{} orders, {} refused; {}", accepted.size(), refused, last);
@@ -82,9 +87,10 @@ class SoakRun {
     }
 
     private void place(OrderClient orders) {
-        String id = "order-" + placed.incrementAndGet();
+        int number = placed.incrementAndGet();
+        String id = "order-" + number;
         try {
-            if (orders.place(id) == OK) accepted.add(id);
+            if (orders.place(id, "customer-" + number % CUSTOMERS) == OK) accepted.add(id);
             else refused.incrementAndGet();
         } catch (UncheckedIOException e) {
             refused.incrementAndGet();

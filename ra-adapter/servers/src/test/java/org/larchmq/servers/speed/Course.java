@@ -1,9 +1,9 @@
 package org.larchmq.servers.speed;
 
-import java.util.function.Supplier;
 import jakarta.ejb.ConcurrencyManagement;
 import jakarta.ejb.ConcurrencyManagementType;
 import jakarta.ejb.Singleton;
+import java.util.function.Supplier;
 
 /** Knows the lap that is being run. */
 @Singleton
@@ -17,7 +17,7 @@ public class Course {
     }
 
     /** Returns what gives the current lap without a call through the container, which would be measured too. */
-public Supplier<Lap> laps() {
-return () -> lap;
+    public Supplier<Lap> laps() {
+        return () -> lap;
     }
 }

@@ -1,6 +1,5 @@
 package org.larchmq.servers.speed;
 
-import java.util.function.Supplier;
 import jakarta.annotation.Resource;
 import jakarta.ejb.ActivationConfigProperty;
 import jakarta.ejb.EJB;
@@ -18,6 +17,7 @@ import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Puts each message into a table and sends it on, in one transaction; those without a text are only taken. */
@@ -40,13 +40,13 @@ public class Runner implements MessageListener {
     @EJB
     private Course course;
 
-private Supplier<Lap> laps;
+    private Supplier<Lap> laps;
 
     @Override
     public void onMessage(Message message) {
         try {
             if (laps == null) laps = course.laps();
-Lap lap = laps.get();
+            Lap lap = laps.get();
             lap.awaitBegin();
             String text = message.getBody(String.class);
             if (!text.isEmpty()) moveOn(text);
