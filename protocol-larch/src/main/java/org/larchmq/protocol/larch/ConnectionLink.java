@@ -288,22 +288,9 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public void answered(int requestId, Answer answer) {
-        if (answer == Answer.DONE) {
-            reply(requestId, ErrorCode.OK, "", 0, "");
-            return;
-        }
         if (answer instanceof Answer.Refused refused) refusalCounter.accept(refused.code());
-        Frames.Reply reply = AnswerFrames.of(requestId, answer);
-        reply(requestId, reply.code(), reply.text(), reply.value(), reply.name());
-    }
-
-    private void reply(int requestId, ErrorCode code, String text, long value, String name) {
         int mark = begin(FrameType.REPLY);
-        out.putInt(requestId);
-        out.putShort(code.number());
-        out.putString(text);
-        out.putLong(value);
-        out.putString(name);
+AnswerFrames.write(requestId, answer, out);
         out.endFrame(mark);
     }
 
