@@ -11,17 +11,17 @@ import org.larchmq.wire.XaFrames;
 final class AnswerFrames {
     private static final Reply DONE = ok(0, 0, "");
 
-private AnswerFrames() {}
+    private AnswerFrames() {}
 
-/** Writes the body of a REPLY frame. */
-static void write(int requestId, Answer answer, FrameBuffer out) {
-Reply reply = answer == Answer.DONE ? DONE : of(requestId, answer);
-out.putInt(requestId);
-out.putShort(reply.code().number());
-out.putString(reply.text());
-out.putLong(reply.value());
-out.putString(reply.name());
-}
+    /** Writes the body of a REPLY frame. */
+    static void write(int requestId, Answer answer, FrameBuffer out) {
+        Reply reply = answer == Answer.DONE ? DONE : of(requestId, answer);
+        out.putInt(requestId);
+        out.putShort(reply.code().number());
+        out.putString(reply.text());
+        out.putLong(reply.value());
+        out.putString(reply.name());
+    }
 
     static Reply of(int requestId, Answer answer) {
         if (answer instanceof Answer.Fact fact) return ok(requestId, valueOf(fact), "");

@@ -19,7 +19,6 @@ import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
-import org.larchmq.wire.Frames;
 
 /**
  * Collects what goes to one client and sends it in one write per cycle. Consecutive deliveries to a consumer share a
@@ -290,7 +289,7 @@ final class ConnectionLink implements SessionOutput {
     public void answered(int requestId, Answer answer) {
         if (answer instanceof Answer.Refused refused) refusalCounter.accept(refused.code());
         int mark = begin(FrameType.REPLY);
-AnswerFrames.write(requestId, answer, out);
+        AnswerFrames.write(requestId, answer, out);
         out.endFrame(mark);
     }
 

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ public abstract class ApplicationServer implements AutoCloseable {
 
     private static final Path RECIPES = Path.of("../../samples/order-service/servers");
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final int PORTS = 1000, RANGES = 20;
+    private static final int PORTS = 100, RANGES = 20;
 
     /** The server as it was unpacked; nothing is changed there. */
     final Path home;
@@ -34,6 +36,7 @@ public abstract class ApplicationServer implements AutoCloseable {
 
     final int firstPort;
     final int brokerPort;
+    private final ServerSocket claim = claimRange();
     private ChildProcess process;
     private int starts;
     private int logMark;
@@ -42,15 +45,19 @@ public abstract class ApplicationServer implements AutoCloseable {
         this.home = home.toAbsolutePath().normalize();
         this.directory = directory.toAbsolutePath().normalize();
         this.brokerPort = brokerPort;
-        firstPort = freeRange();
+        firstPort = claim.getLocalPort();
     }
 
-    /** Returns where a range begins whose HTTP and administration ports nobody uses, whichever server it is for. */
-    private static int freeRange() {
-        int any = BrokerProcess.freePort();
+    /** Binds the first port of a free range, so that no other run takes the range while this server is down. */
+    private static ServerSocket claimRange() {
         for (int i = 0; i < RANGES; i++) {
-            int first = 10_000 + PORTS * ((any + i) % RANGES);
-            if (IntStream.of(48, 80, 8080, 9990).allMatch(port -> BrokerProcess.isFree(first + port))) return first;
+            int first = 10_100 + PORTS * i;
+            if (!IntStream.of(48, 80, 8080, 9990).allMatch(port -> BrokerProcess.isFree(first + port))) continue;
+            try {
+                return new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
+            } catch (IOException e) {
+                // another run has it
+            }
         }
         throw new AssertionError("no range of ports is free; end other servers");
     }
@@ -191,7 +198,11 @@ public abstract class ApplicationServer implements AutoCloseable {
 
     @Override
     public void close() {
-        if (process != null) process.kill();
+        try (claim) {
+            if (process != null) process.kill();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     // For the servers.
