@@ -3,6 +3,8 @@ package org.larchmq.broker.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.SimulatedClock;
@@ -264,5 +267,22 @@ class GuardTest {
         broker.stop();
         new Catalog(disk, DataDirectory.CATALOG).discard();
         assertThat(RuleRecords.read(start().shard.state().settings().access())).contains(rules);
+    }
+
+    @Test
+    void checkingAMessageAllocatesNothing() {
+        allowOnly("all", "inbox.${user}");
+        SimulatedClient alice = broker.connectAs("alice");
+        var destinations = alice.session.destinations();
+        var queue = destinations.find(alice.queue("inbox.alice"));
+        byte[] bytes = message(1);
+        MessageRef message = new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length);
+        assertThat(destinations.admit(queue, message)).isNull();
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 100_000; i++) destinations.admit(queue, message);
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 100_000)
+                .as("bytes per message")
+                .isZero();
     }
 }

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -433,7 +432,7 @@ final class ConnectionHandler extends LastHandler {
     }
 
     boolean isEncrypted() {
-        return context.pipeline().get(SslHandler.class) != null;
+        return context.pipeline().get(TlsGate.HANDLER) != null;
     }
 
     /** The client that logged in; null before. */

@@ -69,9 +69,12 @@ final class Encryption {
 
     private String sentence(IOException e) {
         String said = String.valueOf(e.getMessage());
-        if (has(e, CertificateExpiredException.class)) return "the broker's certificate has expired: " + rootOf(e);
+        if (has(e, CertificateExpiredException.class))
+            return "the broker's certificate has expired (" + rootOf(e)
+                    + "). Remedy: replace its tls.certificate, which needs no restart";
         if (has(e, CertificateNotYetValidException.class))
-            return "the broker's certificate is not valid yet: " + rootOf(e);
+            return "the broker's certificate is not valid yet (" + rootOf(e)
+                    + "). Remedy: check the clocks of both machines";
         if (has(e, CertPathBuilderException.class) || has(e, CertPathValidatorException.class)) {
             return "the broker's certificate is not trusted. Remedy: name a file that has it, or the authority's that has"
                     + " signed it, with the option trust";
