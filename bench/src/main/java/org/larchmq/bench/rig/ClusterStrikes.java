@@ -100,13 +100,17 @@ record ClusterStrikes(
     }
 
     private void cut(Harm harm, int victim) throws InterruptedException {
-        for (int other = harm == Harm.CUT ? ClusterNetwork.CLIENTS : 0;
+        for (int other = 0;
                 other < cluster.nodes().size();
                 other++) {
             if (other == victim) continue;
             if (harm != Harm.DEAF) network.drop(victim, other);
             if (harm != Harm.MUTE) network.drop(other, victim);
         }
+        if (harm != Harm.CUT) return;
+        // last, since each step takes time: clients must not be waiting while the brokers still hear each other
+        network.drop(victim, ClusterNetwork.CLIENTS);
+        network.drop(ClusterNetwork.CLIENTS, victim);
     }
 
     private void end(Harm harm, List<Node> victims) throws InterruptedException, IOException {

@@ -201,8 +201,8 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == Encryption.MISSING) {
             refuse(new Refusal(
-                    "the brokers of this cluster speak TLS only. " + Encryption.ON_ALL_OR_NONE
-                            + "; give a command --data, or --certificate, --key and --trust",
+                    "the brokers of this cluster speak TLS only. Remedy: give a broker tls.certificate, and a command"
+ + " either --data, or --certificate, --key and --trust",
                     false));
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) begin();
