@@ -100,9 +100,7 @@ record ClusterStrikes(
     }
 
     private void cut(Harm harm, int victim) throws InterruptedException {
-        for (int other = 0;
-                other < cluster.nodes().size();
-                other++) {
+        for (int other = 0; other < cluster.nodes().size(); other++) {
             if (other == victim) continue;
             if (harm != Harm.DEAF) network.drop(victim, other);
             if (harm != Harm.MUTE) network.drop(other, victim);

@@ -17,7 +17,6 @@ final class Encryption {
     /** The event that says that the other end began without TLS. */
     static final Object MISSING = new Object();
 
-    
     private static final long GOODBYE_MILLIS = 500;
     private static final byte HANDSHAKE_RECORD = 22;
 
@@ -49,7 +48,8 @@ final class Encryption {
     /** Says why TLS with a peer failed, with the remedy; null when the connection merely broke. */
     static String explain(String peer, Throwable failure) {
         if (failure instanceof NotSslRecordException) {
-            return "what listens at " + peer + " speaks no TLS. Remedy: use TLS on all brokers of a cluster, or on none";
+            return "what listens at " + peer
+                    + " speaks no TLS. Remedy: use TLS on all brokers of a cluster, or on none";
         }
         String message = String.valueOf(failure.getMessage()).replaceAll("\\p{Cntrl}", " ");
         boolean isCertificate = failure.getCause() instanceof CertificateException || message.contains("certificate");

@@ -202,7 +202,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         if (event == Encryption.MISSING) {
             refuse(new Refusal(
                     "the brokers of this cluster speak TLS only. Remedy: give a broker tls.certificate, and a command"
- + " either --data, or --certificate, --key and --trust",
+                            + " either --data, or --certificate, --key and --trust",
                     false));
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) begin();
