@@ -3,6 +3,7 @@
 <server>
   <featureManager>
     <feature>cdi-4.0</feature>
+    <feature>concurrent-3.0</feature>
     <feature>connectors-2.1</feature>
     <feature>enterpriseBeansLite-4.0</feature>
     <feature>jdbc-4.3</feature>

@@ -1,22 +1,27 @@
 package org.larchmq.samples.shop;
 
+import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
 import jakarta.ejb.ConcurrencyManagement;
 import jakarta.ejb.ConcurrencyManagementType;
 import jakarta.ejb.LocalBean;
-import jakarta.ejb.Schedule;
 import jakarta.ejb.SessionContext;
 import jakarta.ejb.Singleton;
+import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionManagement;
 import jakarta.ejb.TransactionManagementType;
+import jakarta.enterprise.concurrent.ManagedScheduledExecutorService;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
@@ -35,6 +40,7 @@ import org.larchmq.jms.extension.TransactionalProducer;
  * of the server's pool are gone when the question comes.
  */
 @Singleton
+@Startup
 @LocalBean
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionManagement(TransactionManagementType.BEAN)
@@ -51,6 +57,12 @@ public class QuickShop implements LocalTransactionListener {
     @Resource
     private SessionContext self;
 
+    /** Not an EJB timer: after a crash, GlassFish's timer service delays the server's recovery by two minutes. */
+    @Resource
+    private ManagedScheduledExecutorService executor;
+
+    private LocalTransactionListener listener;
+    private Future<?> listening;
     private Connection broker;
     private TransactionalProducer producer;
 
@@ -68,11 +80,17 @@ public class QuickShop implements LocalTransactionListener {
     }
 
     /** Is there for the broker's questions, also before the first order; a broker that is away is tried again. */
-    @Schedule(hour = "*", minute = "*", second = "*/10", persistent = false)
-    void listen() {
+    @PostConstruct
+    void start() {
+        // the server calls the bean, so that it has what belongs to it whichever thread asks
+        listener = self.getBusinessObject(QuickShop.class);
+        listening = executor.scheduleWithFixedDelay(this::listen, 10, 10, TimeUnit.SECONDS);
+    }
+
+    private void listen() {
         try {
             connect();
-        } catch (JMSException e) {
+        } catch (JMSException | JMSRuntimeException e) {
             LOG.log(Level.INFO, "No broker answers questions about orders now: {0}", e.getMessage());
         }
     }
@@ -80,13 +98,17 @@ public class QuickShop implements LocalTransactionListener {
     private synchronized void connect() throws JMSException {
         if (broker != null) return;
         Connection made = new LarchConnectionFactory("failover:(" + BROKER + ")").createConnection();
-        // the server calls the bean, so that it has what belongs to it whichever thread asks
-        producer = LarchExtensions.of(made).transactional("shop", self.getBusinessObject(QuickShop.class));
+        producer = LarchExtensions.of(made).transactional("shop", listener);
         broker = made;
     }
 
     @PreDestroy
-    synchronized void disconnect() {
+    void stop() {
+        listening.cancel(true);
+        disconnect();
+    }
+
+    private synchronized void disconnect() {
         try {
             if (broker != null) broker.close();
         } catch (JMSException e) {
