@@ -23,7 +23,12 @@ export function age(seconds) {
   return `${Math.floor(seconds / length)} ${unit}`;
 }
 
-export const bytesOf = base64 => Uint8Array.from(atob(base64), character => character.charCodeAt(0));
+export function bytesOf(base64) {
+  const characters = atob(base64);
+  const bytes = new Uint8Array(characters.length);
+  for (let at = 0; at < bytes.length; at++) bytes[at] = characters.charCodeAt(at); // much faster than Uint8Array.from
+  return bytes;
+}
 
 export function hex(bytes) {
   const lines = [];

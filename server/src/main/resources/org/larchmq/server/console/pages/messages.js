@@ -100,17 +100,25 @@ function whyHere({trail, held, deliveries}) {
   ]);
 }
 
+// A component of its own, so that its progress does not draw the body again for each part.
+function Download({queue, message}) {
+  const [percent, setPercent] = useState(null);
+  const [problem, setProblem] = useState(null);
+  function start() {
+    setProblem(null);
+    download(queue, message, setPercent).catch(setProblem).finally(() => setPercent(null));
+  }
+  return [problem && failure(problem), h('button', {onClick: start, disabled: percent != null}, percent == null ? 'Download' : `${percent} %`)];
+}
+
 function Body({queue, message, text, base64, cut}) {
-  const [{percent, problem}, setDownload] = useState({});
   const json = text && indented(text);
   const [view, links] = tabs('view', [text != null && 'Text', json && 'JSON', 'Hex'].filter(Boolean));
-  const start = () => download(queue, message, percent => setDownload({percent})).then(() => setDownload({}), problem => setDownload({problem}));
   return section(`Body (${message.type}, ${size(message.bodyBytes)})`, [
-    problem && failure(problem),
     links,
     cut && note('This is the beginning of the body; the download has all of it.'),
     h('pre', {tabindex: 0, class: view.toLowerCase()}, view === 'Hex' ? hex(bytesOf(base64)) : view === 'JSON' ? json : text),
-  ], h('button', {onClick: start, disabled: percent != null}, percent == null ? 'Download' : `${percent} %`));
+  ], h(Download, {queue, message}));
 }
 
 async function download(queue, {id, place, bodyBytes}, progress) {
