@@ -37,6 +37,17 @@ class LinkFuzzTest {
         assertThat(staysOpen(introduce(card("nowhere"), new ByteWriter(256)))).isFalse();
     }
 
+    @Test
+    void onlyAMemberOfThisClusterMayRelayACall() {
+        assertThat(staysOpen(call(introduce(CARD, new ByteWriter(256))))).isTrue();
+        assertThat(staysOpen(call(new ByteWriter(256)))).isFalse();
+        assertThat(staysOpen(call(introduce(CARD.of(0, CARD.replica()), new ByteWriter(256))))).isFalse();
+    }
+
+    private static ByteWriter call(ByteWriter out) {
+        return out.putInt(1 + Long.BYTES).putByte(FrameType.CALL.ordinal()).putLong(1);
+    }
+
     private static ByteWriter introduce(Card card, ByteWriter out) {
         out.putInt(0).putByte(FrameType.CARD.ordinal()).putInt(Link.MAGIC).putInt(Link.VERSION);
         card.encode(out);
