@@ -261,7 +261,7 @@ public final class Broker implements AutoCloseable {
     }
 
     private void watchLimits() {
-        LimitWarnings warnings = new LimitWarnings(LOG::warn);
+        LimitWarnings warnings = new LimitWarnings(text -> LOG.warn("LMQ201 {}", text));
         new LoopTasks(shardLoop, this::ended)
                 .executeEvery(
                         () -> {
@@ -291,7 +291,7 @@ public final class Broker implements AutoCloseable {
 
     /** A full log has changed nothing; whatever else a task of the shard throws, the shard cannot go on after it. */
     private void ended(Throwable cause) {
-        LOG.error("A task of the shard failed", cause);
+        LOG.error("LMQ301 A task of the shard failed", cause);
         if (cause instanceof StoreException known && known.error().isPassing()) return;
         RuntimeException failure = new IllegalStateException("the shard cannot go on: " + cause, cause);
         try {
@@ -416,11 +416,11 @@ public final class Broker implements AutoCloseable {
             orderly = member == null ? stopAlone() : leaveCluster();
         } catch (InterruptedException e) {
             orderly = false;
-            LOG.error("The orderly stop was interrupted; the next start recovers");
+            LOG.error("LMQ303 The orderly stop was interrupted; the next start recovers");
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RuntimeException e) {
             orderly = false;
-            LOG.error("The orderly stop failed; the next start recovers", e);
+            LOG.error("LMQ304 The orderly stop failed; the next start recovers", e);
         }
         stoppedInOrder = release() && orderly;
         LOG.info("LarchMQ has stopped{}", stoppedInOrder ? "" : " and could not keep everything; see above");
@@ -472,7 +472,7 @@ public final class Broker implements AutoCloseable {
             else if (runtime != null) closeStore();
             return true;
         } catch (RuntimeException e) {
-            LOG.error("Closing the data directory failed; the next start recovers", e);
+            LOG.error("LMQ305 Closing the data directory failed; the next start recovers", e);
             return false;
         } finally {
             // never interrupted: an interrupt closes the file that a thread is writing to

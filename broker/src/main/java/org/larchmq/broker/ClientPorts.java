@@ -40,7 +40,7 @@ final class ClientPorts implements AutoCloseable {
                 new InetSocketAddress(plainHost, settings.network().port());
         if (!address.getAddress().isLoopbackAddress()) {
             LOG.warn(
-                    "network.insecure is true: every machine that reaches {} can read and change all messages. Remedy: set"
+                    "LMQ401 network.insecure is true: every machine that reaches {} can read and change all messages. Remedy: set"
                             + " tls.certificate and tls.key, and security.anonymous to false",
                     plainHost);
         }

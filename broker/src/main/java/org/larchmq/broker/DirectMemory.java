@@ -31,7 +31,7 @@ final class DirectMemory {
                         + " other";
         long need = FEWEST_SHARES * SMALLEST_SHARE;
         if (most - tail < need) throw new BrokerStartException(text.formatted("too small", most, tail, need), null);
-        LOG.warn(text.formatted("short", most, tail, SHARES * SMALLEST_SHARE));
+        LOG.warn("LMQ207 {}", text.formatted("short", most, tail, SHARES * SMALLEST_SHARE));
         return SMALLEST_SHARE;
     }
 }

@@ -139,7 +139,7 @@ public final class Backlogs {
         if (now - nextWarningNanos < 0) return;
         nextWarningNanos = now + WARNING_NANOS;
         LOG.warn(
-                "Subscriptions of {} are over a limit and have lost {} messages so far (limit.whenFull=drop-oldest)."
+                "LMQ202 Subscriptions of {} are over a limit and have lost {} messages so far (limit.whenFull=drop-oldest)."
                         + " Remedy: consume faster, delete unused subscriptions, or raise the limit",
                 topic,
                 topic.droppedMessages());

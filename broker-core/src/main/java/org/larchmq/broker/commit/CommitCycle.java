@@ -246,7 +246,7 @@ public final class CommitCycle {
         if (down) return;
         down = true;
         log.abandon(cause);
-        LOG.error("The broker stops: {}", cause.getMessage());
+        LOG.error("LMQ101 The broker stops: {}", cause.getMessage());
         failures.accept(cause);
     }
 }

@@ -63,7 +63,7 @@ public final class OwedWork {
     private void retryLater() {
         if (retrying) return;
         LOG.warn(
-                "The log has no room for what ended connections leave to do ({} steps); it is done when there is room."
+                "LMQ102 The log has no room for what ended connections leave to do ({} steps); it is done when there is room."
                         + " Free space on the disk of the data directory",
                 steps.size());
         retrying = true;

@@ -69,7 +69,7 @@ public final class Forwarder {
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             LOG.error(
-                    "A stored message of {} is damaged and cannot be moved to {}: {}",
+                    "LMQ126 A stored message of {} is damaged and cannot be moved to {}: {}",
                     message.destination(),
                     queue,
                     e.getMessage());

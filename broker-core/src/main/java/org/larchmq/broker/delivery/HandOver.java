@@ -105,7 +105,7 @@ final class HandOver {
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             LOG.error(
-                    "A stored message of {} is damaged and is not delivered (priority {}, queueOffset {}): {}",
+                    "LMQ103 A stored message of {} is damaged and is not delivered (priority {}, queueOffset {}): {}",
                     lane.destination(),
                     lane.priority(),
                     offset,

@@ -34,7 +34,7 @@ final class TopicFilter {
             return selectors.parse(terms.selector());
         } catch (SelectorSyntaxException e) {
             LOG.error(
-                    "The selector of subscription '{}' of client '{}' is not understood any more; it gets every message"
+                    "LMQ203 The selector of subscription '{}' of client '{}' is not understood any more; it gets every message"
                             + " of its topic until it is subscribed anew: {}",
                     terms.name(),
                     terms.owner(),

@@ -256,7 +256,7 @@ public final class Shard {
     boolean keep() {
         if (cycle.isDown() || cycle.isFlushing()) {
             LOG.error(
-                    "The stop is not in order, and the next start recovers: {}",
+                    "LMQ104 The stop is not in order, and the next start recovers: {}",
                     cycle.isDown() ? "the shard has failed before" : "a flush of the log has not come to its end");
             return false;
         }

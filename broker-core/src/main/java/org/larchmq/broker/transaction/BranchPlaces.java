@@ -109,7 +109,7 @@ public final class BranchPlaces {
         now.addAll(changes.added);
         if (!journal.fitsOneEntry(0, now)) {
             LOG.error(
-                    "Branch {} holds so many non-persistent messages that no log entry can name them, so that this stop does"
+                    "LMQ105 Branch {} holds so many non-persistent messages that no log entry can name them, so that this stop does"
                             + " not keep non-persistent messages. Let the transaction manager decide the branch first",
                     branch.id());
             return false;

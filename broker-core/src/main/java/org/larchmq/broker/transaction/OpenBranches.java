@@ -135,7 +135,9 @@ final class OpenBranches {
         for (OpenBranch branch : open.values()) {
             if (branch.isRolledBack() || branch.staged.isEmpty()) continue;
             if (keepsLogTooLong.test(branch.staged)) {
-                LOG.warn("Branch {} is rolled back: it idles or takes too long, and the disk is short", branch.id);
+                LOG.warn(
+                        "LMQ204 Branch {} is rolled back: it idles or takes too long, and the disk is short",
+                        branch.id);
                 rollBack(branch, because);
             } else {
                 others = true;

@@ -265,7 +265,7 @@ public final class Checkpointer implements Checkpoints {
         }
         if (failures++ == 0) {
             LOG.warn(
-                    "A checkpoint could not be written. It is tried again, silently, until it succeeds; meanwhile the log is"
+                    "LMQ106 A checkpoint could not be written. It is tried again, silently, until it succeeds; meanwhile the log is"
                             + " kept from the last one on: {}",
                     failure.getMessage());
         } else {
@@ -291,7 +291,7 @@ public final class Checkpointer implements Checkpoints {
             deleteUnneeded(checkpoint);
         } catch (StoreException e) {
             LOG.warn(
-                    "The last checkpoint could not be written; the next start reads more of the log: {}",
+                    "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",
                     e.getMessage());
         }
     }

@@ -63,7 +63,7 @@ public final class CleanStop {
         }
         if (lost > 0) {
             LOG.error(
-                    "{} non-persistent messages are lost with this stop: the disk of the data directory has no room for"
+                    "LMQ108 {} non-persistent messages are lost with this stop: the disk of the data directory has no room for"
                             + " them. Free space before the next stop, or let consumers drain them first",
                     lost);
         }
@@ -88,9 +88,10 @@ public final class CleanStop {
     }
 
     private static void reportUnrecorded() {
-        LOG.error("The log has no room to say that this stop is in order: the next start loses the non-persistent"
-                + " messages that are left, and may flag messages as redelivered that were not delivered."
-                + " Free space on the disk of the data directory before the next stop");
+        LOG.error(
+                "LMQ109 The log has no room to say that this stop is in order: the next start loses the non-persistent"
+                        + " messages that are left, and may flag messages as redelivered that were not delivered."
+                        + " Free space on the disk of the data directory before the next stop");
     }
 
     /** For the log, any thread. */

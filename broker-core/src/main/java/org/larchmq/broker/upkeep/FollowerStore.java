@@ -230,7 +230,7 @@ public final class FollowerStore {
     private static void reportMissing(long missing) {
         if (missing == 0) return;
         LOG.error(
-                "{} messages are not in the log any more, their entries were damaged. Of these, unsettled ones are lost.",
+                "LMQ110 {} messages are not in the log any more, their entries were damaged. Of these, unsettled ones are lost.",
                 missing);
     }
 }

@@ -92,7 +92,7 @@ public final class IdleHolders {
         if (upload != null && upload.holdsLog()) {
             if (isShort && (isIdle(upload.touchedNanos(), MOST_IDLE_NANOS) || isTooSlow(upload))) {
                 LOG.warn(
-                        "A large message of {} is given up: its rest does not come or comes too slowly,"
+                        "LMQ205 A large message of {} is given up: its rest does not come or comes too slowly,"
                                 + " and the disk is short",
                         session.client());
                 upload.giveUp();
@@ -105,7 +105,7 @@ public final class IdleHolders {
             if (isShort && (isIdle(transaction.touchedNanos(), MOST_IDLE_NANOS) || isTooLong(transaction))) {
                 session.transactions().giveUp(transaction, BECAUSE);
                 LOG.warn(
-                        "A transaction of {} is rolled back: it idles or takes too long, and the disk is short",
+                        "LMQ206 A transaction of {} is rolled back: it idles or takes too long, and the disk is short",
                         session.client());
             } else {
                 some = true;

@@ -160,7 +160,9 @@ public final class Relocation {
                     cycle.fail(e);
                     return;
                 }
-                LOG.warn("Messages that wait in the oldest part of the log are not moved for now: {}", e.getMessage());
+                LOG.warn(
+                        "LMQ111 Messages that wait in the oldest part of the log are not moved for now: {}",
+                        e.getMessage());
                 giveUp();
             } catch (RuntimeException e) {
                 cycle.fail(e);

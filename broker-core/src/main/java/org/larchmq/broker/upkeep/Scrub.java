@@ -77,7 +77,7 @@ public final class Scrub implements Runnable {
             stage = "stopped";
         } catch (StoreException e) {
             stage = "ended by an error";
-            LOG.warn("The data directory could not be checked to the end: {}", e.getMessage());
+            LOG.warn("LMQ112 The data directory could not be checked to the end: {}", e.getMessage());
         }
     }
 
@@ -119,7 +119,7 @@ public final class Scrub implements Runnable {
         long to = from + fault.bytes();
         if (mender != null) {
             LOG.warn(
-                    "The log is damaged: {} [file={} offset={} bytes={} physicalOffset={}]. It is mended with what another"
+                    "LMQ113 The log is damaged: {} [file={} offset={} bytes={} physicalOffset={}]. It is mended with what another"
                             + " replica has; check this broker's disk if it happens again",
                     fault.description(),
                     fault.file(),
@@ -130,7 +130,7 @@ public final class Scrub implements Runnable {
             return;
         }
         LOG.warn(
-                "The log is damaged: {}; {} [file={} offset={} bytes={} physicalOffset={}]. Remedy: restore a backup, or"
+                "LMQ114 The log is damaged: {}; {} [file={} offset={} bytes={} physicalOffset={}]. Remedy: restore a backup, or"
                         + " stop the broker and accept the loss with: larchmq repair --data DIR; what is settled goes with"
                         + " its segment by itself",
                 fault.description(),
@@ -146,10 +146,10 @@ public final class Scrub implements Runnable {
         try {
             store.queues().judge(pageId).ifPresent(damage -> {
                 damages.incrementAndGet();
-                LOG.warn("{}", damage.getMessage());
+                LOG.warn("LMQ115 {}", damage.getMessage());
             });
         } catch (StoreException e) {
-            LOG.warn("A queue page could not be checked: {}", e.getMessage());
+            LOG.warn("LMQ116 A queue page could not be checked: {}", e.getMessage());
         }
     }
 

@@ -87,7 +87,7 @@ public final class StoreRecovery {
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_CATALOG && e.error() != StoreError.DAMAGED_QUEUE_FILE) throw e;
             damage = e;
-            LOG.error("A derived file is damaged and is rebuilt from the log: {}", e.getMessage());
+            LOG.error("LMQ117 A derived file is damaged and is rebuilt from the log: {}", e.getMessage());
         }
         catalog.discard();
         catalog.load(); // empty now; a catalog is written to only after it was read
@@ -133,7 +133,7 @@ public final class StoreRecovery {
         long millis = (clock.nanoTime() - startedNanos) / 1_000_000;
         if (report.cutBytes() > 0) {
             LOG.warn(
-                    "The log ended in {} bytes that were not written in full; nothing in them was confirmed. They were"
+                    "LMQ118 The log ended in {} bytes that were not written in full; nothing in them was confirmed. They were"
                             + " cut, the log goes on at {}.",
                     report.cutBytes(),
                     report.endOffset());

@@ -193,7 +193,7 @@ public final class StoreLog implements QuorumLog {
         try {
             log.mend(range);
         } catch (RefusedRange e) {
-            LOG.warn("What another replica sent for damaged entries is of no use: {}", e.getMessage());
+            LOG.warn("LMQ501 What another replica sent for damaged entries is of no use: {}", e.getMessage());
             return false;
         }
         LOG.info(

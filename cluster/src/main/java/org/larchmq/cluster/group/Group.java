@@ -80,7 +80,7 @@ public final class Group implements AutoCloseable {
             if (hasComplained) return;
             hasComplained = true;
             LOG.warn(
-                    "JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
+                    "LMQ518 JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
                             + " cluster.groupPort and cluster.discovery",
                     e.toString());
         }

@@ -218,7 +218,7 @@ public final class Links implements Outbox {
         long now = System.nanoTime();
         if (now - nextComplaintNanos < 0) return; // a peer tries again several times a second
         nextComplaintNanos = now + COMPLAINT_NANOS;
-        LOG.warn("The connection to {} is closed: {}", who, why);
+        LOG.warn("LMQ502 The connection to {} is closed: {}", who, why);
     }
 
     /** Something is to be flushed: with what else is written in this step, or at the latest when the loop comes to it. */

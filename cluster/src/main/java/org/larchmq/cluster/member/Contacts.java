@@ -80,7 +80,7 @@ final class Contacts {
         if (!settings.tls().isOn()) {
             if (!settings.authenticator().letsAnyoneIn()) {
                 LOG.warn(
-                        "Clients need a login, but every program that reaches cluster.port can read all messages and give"
+                        "LMQ519 Clients need a login, but every program that reaches cluster.port can read all messages and give"
                                 + " cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
             }
             return null;
@@ -136,7 +136,7 @@ final class Contacts {
     private void sayIfUnreachable(String broker, String channel) {
         if (looksOutOfView.merge(broker, 1, Integer::sum) != LATE_LOOKS || groupPort() == 0) return;
         LOG.warn(
-                "The broker at {} is connected, but JGroups does not reach it at {}; the cluster works without that. Remedy: open"
+                "LMQ520 The broker at {} is connected, but JGroups does not reach it at {}; the cluster works without that. Remedy: open"
                         + " cluster.groupPort between the brokers, and give all the same cluster.discovery",
                 broker,
                 channel);

@@ -42,7 +42,7 @@ final class Departure {
     void begin(Front front, Standing standing, Card to) {
         if (next != null) LOG.info("The broker at {} is to lead now", to == null ? next : to.address());
         else if (life.quorum().voters().size() > 1) {
-            LOG.warn("No other broker is in step, so that none can take over: clients wait until one leads");
+            LOG.warn("LMQ503 No other broker is in step, so that none can take over: clients wait until one leads");
         }
         String missing = "this broker stops, and no other one is in step to take its place";
         front.follow(new Standing(standing.clusterId(), standing.epoch() + 1, to, standing.members(), missing));
@@ -61,7 +61,7 @@ final class Departure {
             kept = shard.keep();
             life.lastWritten();
         } catch (RuntimeException e) {
-            LOG.error("What was in this broker's memory could not be kept", e);
+            LOG.error("LMQ504 What was in this broker's memory could not be kept", e);
             life.giveUp();
             return;
         }
@@ -76,7 +76,7 @@ final class Departure {
 
     /** Its shard takes nothing any more, so that this broker cannot go on leading. */
     private void refused(String why) {
-        LOG.warn("This broker leads no more, and another one is elected: {}", why);
+        LOG.warn("LMQ505 This broker leads no more, and another one is elected: {}", why);
         place.loop().execute(life::giveUp);
     }
 

@@ -136,7 +136,7 @@ public final class Directory {
     private static void markRepairing(QuorumFile membership) {
         Ballot before = membership.read();
         membership.write(new Ballot(before.epoch(), before.votedFor(), true));
-        LOG.warn("This replica has lost a part of its log, and counts for nothing until it has that again");
+        LOG.warn("LMQ512 This replica has lost a part of its log, and counts for nothing until it has that again");
     }
 
     /** Makes an empty directory that of a new member of a cluster. */

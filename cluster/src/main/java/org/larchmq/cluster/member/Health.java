@@ -114,7 +114,7 @@ final class Health {
         boolean isWrong = isWrong(0, voters);
         if (isWrong && !saidWrong) {
             LOG.warn(
-                    "The clock of this machine is more than {} ms away from those of most other brokers, so that one of"
+                    "LMQ506 The clock of this machine is more than {} ms away from those of most other brokers, so that one of"
                             + " them leads while one can. Remedy: synchronise the clocks, for example with chrony",
                     MOST_APART_MILLIS);
         }

@@ -54,7 +54,7 @@ final class Joining {
             if (seed.equals(self.address())) continue;
             try {
                 if (Question.ask(seed, "status", settings.tls().files()).contains("\tlogEnd=")) {
-                    LOG.warn("--bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
+                    LOG.warn("LMQ508 --bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
                     return true;
                 }
             } catch (IOException e) {
@@ -81,7 +81,7 @@ final class Joining {
     void sayIfLate() {
         if (looks++ % NEXT_WORD_LOOKS != FIRST_WORD_LOOKS) return;
         LOG.warn(
-                "No broker of cluster '{}' answers at {}: this one waits for it, and joins then. If it never comes, check"
+                "LMQ507 No broker of cluster '{}' answers at {}: this one waits for it, and joins then. If it never comes, check"
                         + " --seed, and whether the first broker was started with --bootstrap",
                 cluster.name(),
                 cluster.seeds().isEmpty()

@@ -209,7 +209,7 @@ final class Life {
         long at = now.getAsLong();
         if (troubleAt != Long.MIN_VALUE && at - troubleAt < TROUBLE_NANOS) return;
         troubleAt = at;
-        LOG.warn("{}, and is tried again: {}", what, why.getMessage());
+        LOG.warn("LMQ509 {}, and is tried again: {}", what, why.getMessage());
     }
 
     private void wake() {

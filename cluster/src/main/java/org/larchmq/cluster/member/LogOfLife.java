@@ -110,7 +110,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
     boolean isDifferent() {
         if (store.difference() == null || failed) return failed;
         LOG.error(
-                "The state of this replica differs from its leader's: {}. It is made anew from the log. Report this,"
+                "LMQ510 The state of this replica differs from its leader's: {}. It is made anew from the log. Report this,"
                         + " with the logs of all brokers",
                 store.difference());
         return failed = true;
@@ -129,7 +129,9 @@ final class LogOfLife implements StoreLog.OwnEntries {
     /** Ends this life when an entry went bad before it was applied: recovery cuts it, and it is fetched again. Throws anything else. */
     void failIfDamaged(StoreException e) {
         if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-        LOG.warn("The log is damaged, and this replica opens it again to fetch that part anew: {}", e.getMessage());
+        LOG.warn(
+                "LMQ511 The log is damaged, and this replica opens it again to fetch that part anew: {}",
+                e.getMessage());
         failed = true;
     }
 

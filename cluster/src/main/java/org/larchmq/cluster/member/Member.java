@@ -300,7 +300,7 @@ public final class Member implements Exchange, Life.Listener {
     public void lost(Card other) {
         health.lost(other);
         if (closed || membership == null) return;
-        LOG.warn("The connection to the broker at {} has ended", other.address());
+        LOG.warn("LMQ513 The connection to the broker at {} has ended", other.address());
         if (life != null) front(standing());
     }
 

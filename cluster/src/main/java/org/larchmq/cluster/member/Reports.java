@@ -24,12 +24,13 @@ final class Reports {
     /** Looks whether somebody leads, some times a second, and says when nobody does for long. */
     void look(boolean isLeaderless, Supplier<String> why) {
         looks = isLeaderless ? looks + 1 : 0;
-        if (looks % AGAIN_LOOKS == LATE_LOOKS) LOG.warn("No client is served: {}", why.get());
+        if (looks % AGAIN_LOOKS == LATE_LOOKS) LOG.warn("LMQ514 No client is served: {}", why.get());
     }
 
     /** Another broker wants nothing of this one. It is asked again and again, and said once. */
     void refused(String address, String why) {
-        if (!why.equals(refusals.put(address, why))) LOG.warn("The broker at {} refuses this one: {}", address, why);
+        if (!why.equals(refusals.put(address, why)))
+            LOG.warn("LMQ515 The broker at {} refuses this one: {}", address, why);
     }
 
     /** Says what two brokers of a cluster have set otherwise. */
@@ -38,7 +39,7 @@ final class Reports {
         if (differences.isEmpty() || differences.equals(saidDifferences)) return;
         saidDifferences = differences;
         LOG.warn(
-                "The broker at {} has {}, and this one {}. Remedy: give all brokers of the cluster the same settings, and"
+                "LMQ516 The broker at {} has {}, and this one {}. Remedy: give all brokers of the cluster the same settings, and"
                         + " restart them one after the other",
                 other.address(),
                 String.join(", ", differences),

@@ -56,7 +56,7 @@ final class Voting {
                     links.card(voter) == null && life.replicas().address(voter).equals(card.address());
             if (!isGone || !named.add(card.replica())) continue;
             LOG.warn(
-                    "The broker at {} has an empty data directory now, and is a new replica ({}). The one that it had before"
+                    "LMQ517 The broker at {} has an empty data directory now, and is a new replica ({}). The one that it had before"
                             + " ({}) still counts, and is missing. Remedy: if its disk is lost, larchmq cluster replace {} {};"
                             + " if it was only not mounted, stop that broker, mount it and start the broker again",
                     card.address(),

@@ -448,7 +448,7 @@ final class ConnectionHandler extends LastHandler {
     /** Closes the connection when it was silent for longer than allowed. */
     void closeIfSilent(long nowNanos, long longestSilenceNanos) {
         if (stage == Stage.OPEN && nowNanos - lastReadNanos > longestSilenceNanos) {
-            LOG.warn("{} was silent for too long and is closed", this);
+            LOG.warn("LMQ208 {} was silent for too long and is closed", this);
             context.close();
         }
     }
@@ -464,7 +464,7 @@ final class ConnectionHandler extends LastHandler {
         if (ofTls != null) {
             String why = "the TLS connection has failed: " + ofTls.getMessage();
             endpoint.refusals().report(ctx.channel().remoteAddress(), ErrorCode.PROTOCOL, why);
-        } else if (!(cause instanceof IOException)) LOG.error("Connection {} failed", this, cause);
+        } else if (!(cause instanceof IOException)) LOG.error("LMQ209 Connection {} failed", this, cause);
         ctx.close();
     }
 

@@ -84,7 +84,7 @@ public final class Endpoint implements AutoCloseable {
         this.maxConnections = Math.min(wanted, openFiles.connections());
         if (limitedByOpenFiles) {
             LOG.warn(
-                    "network.maxConnections is {}, but the process may have {} files and connections open (ulimit -n):"
+                    "LMQ210 network.maxConnections is {}, but the process may have {} files and connections open (ulimit -n):"
                             + " {} connections are taken, so that the store keeps what it needs. Raise the limit of"
                             + " open files or lower network.maxConnections",
                     wanted,
@@ -155,7 +155,7 @@ public final class Endpoint implements AutoCloseable {
     boolean opened(ConnectionHandler connection) {
         if (open.incrementAndGet() > maxConnections) {
             open.decrementAndGet();
-            if (!saidThatFull) LOG.warn("A connection is refused: {}", connectionLimitText());
+            if (!saidThatFull) LOG.warn("LMQ211 A connection is refused: {}", connectionLimitText());
             saidThatFull = true;
             return false;
         }
@@ -167,7 +167,7 @@ public final class Endpoint implements AutoCloseable {
         int left = open.decrementAndGet();
         if (saidThatFull && left < maxConnections - maxConnections / 10) {
             saidThatFull = false;
-            LOG.warn("Connections are taken again: there are {}, at most {} are taken", left, maxConnections);
+            LOG.warn("LMQ212 Connections are taken again: there are {}, at most {} are taken", left, maxConnections);
         }
         connections.remove(connection);
         if (connectionId != 0) connectionIds.remove(new Reconnecting(connection.identity(), connectionId), connection);
@@ -214,7 +214,7 @@ public final class Endpoint implements AutoCloseable {
     private void taskFailed(Throwable e) {
         boolean changedNothing =
                 e instanceof StoreException known && known.error().isPassing();
-        LOG.error("A task of the shard failed{}", changedNothing ? ", and nothing was changed" : "", e);
+        LOG.error("LMQ301 A task of the shard failed{}", changedNothing ? ", and nothing was changed" : "", e);
         if (!changedNothing) shardFailed(e);
     }
 

@@ -22,6 +22,6 @@ final class Refusals {
         lastNanos = now;
         String more = unreported == 0 ? "" : " (and " + unreported + " more since the last such line)";
         unreported = 0;
-        LOG.warn("Refused {}: {}: {}{}", peer, code, text, more);
+        LOG.warn("LMQ213 Refused {}: {}: {}{}", peer, code, text, more);
     }
 }

@@ -18,7 +18,7 @@ final class RequestFailures {
         } else if (!(failure instanceof StoreException store)) {
             // neither the peer's fault nor the disk's: the state is in doubt, and carrying on would make it worse
             endpoint.shardFailed(failure);
-            LOG.error("A request of {} broke an invariant", connection, failure);
+            LOG.error("LMQ302 A request of {} broke an invariant", connection, failure);
             connection.fatal(ErrorCode.INTERNAL, "the broker failed to handle the request and stops; its log says why");
         } else if (store.error().isPassing()) {
             connection.fatal(

@@ -186,10 +186,11 @@ final class ShardSide {
         if (open == null || !connection.isOpen()) return;
         boolean isWanted = endpoint.memory().isOutputFull() || isDiskShort && open.holdsLog();
         if (patience.isOutputStuck(open, nowNanos) && isWanted) {
-            LOG.warn("{} is closed: it does not read, and {} bytes wait for it", connection, open.waitingBytes());
+            LOG.warn(
+                    "LMQ214 {} is closed: it does not read, and {} bytes wait for it", connection, open.waitingBytes());
             connection.close();
         } else if (patience.isPartLate(nowNanos) && endpoint.memory().isInputShort()) {
-            LOG.warn("{} is closed: it has sent part of a large frame, and not the rest", connection);
+            LOG.warn("LMQ215 {} is closed: it has sent part of a large frame, and not the rest", connection);
             connection.close();
         }
     }

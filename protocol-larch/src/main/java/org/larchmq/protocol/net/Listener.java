@@ -140,10 +140,13 @@ public final class Listener {
         /** Without open files left, the next attempt would fail at once, and so would all after it: waits for a while. */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            LOG.warn("A connection could not be accepted; the next one is accepted in {} ms", PAUSE_MILLIS, cause);
+            LOG.warn(
+                    "LMQ218 A connection could not be accepted; the next one is accepted in {} ms",
+                    PAUSE_MILLIS,
+                    cause);
             if (!ctx.channel().config().isAutoRead()) return;
             ctx.channel().config().setAutoRead(false);
-            new LoopTasks(ctx.executor(), e -> LOG.error("Connections are not accepted any more", e))
+            new LoopTasks(ctx.executor(), e -> LOG.error("LMQ219 Connections are not accepted any more", e))
                     .executeLater(() -> ctx.channel().config().setAutoRead(true), PAUSE_MILLIS);
         }
     }

@@ -82,7 +82,8 @@ public final class TlsEnd implements AutoCloseable {
             looksWithTrouble = 0;
         } catch (TlsException e) {
             looksWithTrouble++;
-            if (looksWithTrouble == 2) LOG.error("TLS goes on with the certificate that it has: {}", e.getMessage());
+            if (looksWithTrouble == 2)
+                LOG.error("LMQ402 TLS goes on with the certificate that it has: {}", e.getMessage());
         }
     }
 

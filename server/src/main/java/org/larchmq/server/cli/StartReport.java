@@ -82,7 +82,7 @@ final class StartReport {
                     usersFile.toAbsolutePath().normalize());
         } else {
             LOG.warn(
-                    "Nobody can log in: security.anonymous is false, and there are no users in {}. Remedy: larchmq user add"
+                    "LMQ403 Nobody can log in: security.anonymous is false, and there are no users in {}. Remedy: larchmq user add"
                             + " NAME --data DIR, which a running broker takes up",
                     usersFile.toAbsolutePath().normalize());
         }

@@ -83,7 +83,7 @@ final class JobFiles {
     private void warn(Exception cause) {
         if (!warned.getAndSet(true))
             LOG.warn(
-                    "The records of jobs in {} are incomplete; messages are not affected: {}",
+                    "LMQ411 The records of jobs in {} are incomplete; messages are not affected: {}",
                     directory,
                     cause.toString());
     }

@@ -49,7 +49,7 @@ public final class AdminException extends RuntimeException {
             return split(AdminError.BAD_REQUEST, String.valueOf(failure.getMessage()), "correct the value");
         if (failure instanceof RejectedExecutionException)
             return AdminError.NOT_READY.because("the broker is overloaded or stopping", "try again in a moment");
-        LoggerFactory.getLogger(AdminException.class).error("An administrative request failed", failure);
+        LoggerFactory.getLogger(AdminException.class).error("LMQ412 An administrative request failed", failure);
         return AdminError.INTERNAL.because("the broker failed to do this", "look for the cause in its log");
     }
 

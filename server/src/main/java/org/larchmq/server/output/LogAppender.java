@@ -48,7 +48,7 @@ public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
     }
 
     private static byte[] lossNotice(long lines) {
-        String message = lines
+        String message = "LMQ313 " + lines
                 + (lines == 1 ? " line" : " lines")
                 + " of the log were lost here, since nobody read standard error in time. Remedy: read it, or send it to"
                 + " a file";

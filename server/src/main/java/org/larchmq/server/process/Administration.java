@@ -99,7 +99,7 @@ public final class Administration implements AutoCloseable {
             LOG.info("Console, HTTP API and metrics are at {}; 'larchmq console' logs you in", ports.url());
             if (!ports.tls() && ports.local() != ports.main()) {
                 LOG.warn(
-                        "Administrators' passwords travel unencrypted to {}. Remedy: set tls.certificate and tls.key",
+                        "LMQ413 Administrators' passwords travel unencrypted to {}. Remedy: set tls.certificate and tls.key",
                         ports.url());
             }
         }
@@ -137,7 +137,7 @@ public final class Administration implements AutoCloseable {
                 sample(services);
             } while (!closed.await(History.SAMPLE_SECONDS, TimeUnit.SECONDS));
         } catch (Exception | LinkageError e) {
-            if (closed.getCount() > 0) LOG.error("Administration has ended; clients are still served", e);
+            if (closed.getCount() > 0) LOG.error("LMQ414 Administration has ended; clients are still served", e);
             close();
         }
     }

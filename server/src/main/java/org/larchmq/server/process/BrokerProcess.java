@@ -93,7 +93,7 @@ public final class BrokerProcess {
      */
     public int run() throws BrokerStartException {
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> LOG.error("Thread {} has ended: {}", thread.getName(), failure, failure));
+                (thread, failure) -> LOG.error("LMQ306 Thread {} has ended: {}", thread.getName(), failure, failure));
         Thread onSignal = new Thread(this::stopOnSignal, "larchmq-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         Broker broker;
@@ -141,7 +141,7 @@ public final class BrokerProcess {
                     .get();
             String removed = broker.removed().getNow("");
             if (removed.isEmpty()) LOG.info("Stopping");
-            else LOG.warn("This broker stops: {}", removed);
+            else LOG.warn("LMQ307 This broker stops: {}", removed);
         } catch (ExecutionException e) {
             failed(e.getCause());
         } catch (InterruptedException e) {
@@ -158,7 +158,7 @@ public final class BrokerProcess {
 
     private void failed(Throwable cause) {
         if (exitCode.compareAndSet(0, BROKER_FAILED)) {
-            LOG.error("The broker has stopped itself: {}", cause.getMessage(), cause);
+            LOG.error("LMQ308 The broker has stopped itself: {}", cause.getMessage(), cause);
         }
     }
 
@@ -169,7 +169,9 @@ public final class BrokerProcess {
                     try {
                         failed(cause);
                         if (finished.await(END_AFTER_FAILURE_SECONDS, TimeUnit.SECONDS)) return;
-                        LOG.error("The broker did not end within {} s; ending the process", END_AFTER_FAILURE_SECONDS);
+                        LOG.error(
+                                "LMQ309 The broker did not end within {} s; ending the process",
+                                END_AFTER_FAILURE_SECONDS);
                         closeOutputs();
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -186,7 +188,7 @@ public final class BrokerProcess {
             if (!broker.stop()) exitCode.compareAndSet(0, BROKER_FAILED);
         } catch (RuntimeException | Error e) {
             if (exitCode.compareAndSet(0, BROKER_FAILED)) {
-                LOG.error("The broker could not be stopped in order: {}", e.getMessage(), e);
+                LOG.error("LMQ310 The broker could not be stopped in order: {}", e.getMessage(), e);
             }
         }
     }
@@ -198,7 +200,7 @@ public final class BrokerProcess {
             here.write(directory);
         } catch (IOException e) {
             LOG.warn(
-                    "Could not write {}, so that `larchmq stop` and `larchmq status` will not find this broker: {}",
+                    "LMQ311 Could not write {}, so that `larchmq stop` and `larchmq status` will not find this broker: {}",
                     RunningBroker.fileIn(directory),
                     e.toString());
         }
@@ -213,7 +215,7 @@ public final class BrokerProcess {
                     .isPresent();
             if (ours) RunningBroker.delete(directory);
         } catch (IOException e) {
-            LOG.warn("Could not delete {}: {}", RunningBroker.fileIn(directory), e.toString());
+            LOG.warn("LMQ312 Could not delete {}: {}", RunningBroker.fileIn(directory), e.toString());
         }
     }
 

@@ -133,7 +133,7 @@ public final class AuditFile implements Audit, AutoCloseable {
         } catch (IOException e) {
             if (!isFailing)
                 LOG.error(
-                        "Audit events are lost, because {} cannot be written: {}. Remedy: check its disk and permissions",
+                        "LMQ404 Audit events are lost, because {} cannot be written: {}. Remedy: check its disk and permissions",
                         file,
                         e.toString());
             isFailing = true;

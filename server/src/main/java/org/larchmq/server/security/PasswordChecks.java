@@ -99,7 +99,7 @@ final class PasswordChecks implements AutoCloseable {
             } catch (RuntimeException e) {
                 underWay.remove(digest, this);
                 answer.completeExceptionally(e);
-                LOG.error("Could not check a password", e);
+                LOG.error("LMQ405 Could not check a password", e);
             }
         }
     }

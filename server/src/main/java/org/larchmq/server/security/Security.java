@@ -55,7 +55,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         if (!file.refresh()) return;
         if (store != file) {
             LOG.warn(
-                    "The change of {} has no effect: a cluster keeps its users in its log. Remedy: use `larchmq user`,"
+                    "LMQ406 The change of {} has no effect: a cluster keeps its users in its log. Remedy: use `larchmq user`,"
                             + " `role` and `permission` while the cluster runs",
                     settings.usersFile());
             return;

@@ -51,7 +51,7 @@ public final class UsersFile implements RuleStore {
             LOG.info("Read {} users from {}", found.users().size(), file);
             return true;
         } catch (UsersFileException e) {
-            LOG.error("Keeping the users known so far: {}", e.getMessage());
+            LOG.error("LMQ407 Keeping the users known so far: {}", e.getMessage());
             return false;
         }
     }
@@ -102,15 +102,18 @@ public final class UsersFile implements RuleStore {
         if (hasOldHashes) {
             change(same -> same).whenComplete((done, failure) -> {
                 if (failure == null) LOG.info("Replaced the password hashes in {} by SCRAM verifiers", file);
-                else LOG.warn("Old password hashes, which are as good as passwords, remain: {}", failure.getMessage());
+                else
+                    LOG.warn(
+                            "LMQ408 Old password hashes, which are as good as passwords, remain: {}",
+                            failure.getMessage());
             });
         }
         try {
             if (Files.exists(file) && PrivateFile.isOpenToOthers(file)) {
-                LOG.warn("The users file {} can be read or written by others. Remedy: chmod 600 {}", file, file);
+                LOG.warn("LMQ409 The users file {} can be read or written by others. Remedy: chmod 600 {}", file, file);
             }
         } catch (IOException e) {
-            LOG.warn("The permissions of the users file {} cannot be read: {}", file, e.getMessage());
+            LOG.warn("LMQ410 The permissions of the users file {} cannot be read: {}", file, e.getMessage());
         }
     }
 

@@ -59,7 +59,7 @@ public final class DataDirectory implements AutoCloseable {
             this.storeId = StoreIdFile.readOrCreate(disk, randomness, isUsed());
             this.stoppedInOrder = disk.exists(STOPPED) && versionIn(STOPPED) == CURRENT_VERSION;
             if (disk.exists(STOPPED) && !stoppedInOrder) {
-                LOG.warn("A marker is damaged and is ignored [file={} offset=0]", disk.describe(STOPPED));
+                LOG.warn("LMQ119 A marker is damaged and is ignored [file={} offset=0]", disk.describe(STOPPED));
             }
             disk.delete(STOPPED);
             disk.syncDirectory("");
@@ -109,7 +109,7 @@ public final class DataDirectory implements AutoCloseable {
         if (version >= 0) throw unsupported("it has version " + version + ", this release reads " + CURRENT_VERSION);
         if (isUsed()) { // otherwise it was torn at the very first start
             LOG.error(
-                    "A file is damaged and is written again, since every log segment names its version too"
+                    "LMQ120 A file is damaged and is written again, since every log segment names its version too"
                             + " [file={} offset=0]",
                     disk.describe(FORMAT));
         }

@@ -40,7 +40,7 @@ final class StoreIdFile {
         Optional<StoreId> known = read(disk);
         if (known.isEmpty() && used) {
             LOG.warn(
-                    "The id of the store is missing or damaged, and a new one is made. Clients that wait for the outcome of"
+                    "LMQ121 The id of the store is missing or damaged, and a new one is made. Clients that wait for the outcome of"
                             + " a commit are told that it is not known [file={} offset=0]",
                     disk.describe(PATH));
         }

@@ -192,7 +192,7 @@ public final class NioDisk implements Disk {
             if (readOnly) return channel;
             if (!LockText.isWhole(readText(channel))) {
                 LOG.warn(
-                        "A lock file is not what was written: a sign of a failing disk, or of a power loss; nothing depends"
+                        "LMQ122 A lock file is not what was written: a sign of a failing disk, or of a power loss; nothing depends"
                                 + " on it [file={} offset=0]",
                         file);
             }

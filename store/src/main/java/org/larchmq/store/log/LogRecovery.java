@@ -208,7 +208,7 @@ final class LogRecovery {
 
     private static void warnOfRest(Segment segment, long from, long bytes) {
         LOG.warn(
-                "Space prepared after the end of the log is damaged; no entry was there, nothing is lost, and the space is"
+                "LMQ124 Space prepared after the end of the log is damaged; no entry was there, nothing is lost, and the space is"
                         + " prepared again [file={} offset={} bytes={}]",
                 segment.file(),
                 from - segment.baseOffset(),

@@ -1,0 +1,43 @@
+package org.larchmq.server.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** docs/messages.md explains every warning and error that the broker can log, and no other. */
+class LogMessagesTest {
+    private static final List<String> MODULES =
+            List.of("store", "broker-core", "protocol-larch", "cluster", "broker", "server");
+
+    private static Stream<String> found(String expression, String text) {
+        return Pattern.compile(expression).matcher(text).results().map(match -> match.group(1));
+    }
+
+    @Test
+    void everyWarningAndErrorBeginsWithAnIdThatHasItsRow() throws IOException {
+        Set<String> used = new TreeSet<>();
+        for (String module : MODULES) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    String source = Files.readString(file);
+                    assertThat(found("(LOG::(?:warn|error)|\\.(?:warn|error)\\(\\s*+(?!\\)|\"LMQ\\d{3} ).*)", source))
+                            .as("without an id in " + file)
+                            .isEmpty();
+                    found("\"(LMQ\\d{3}) ", source).forEach(used::add);
+                }
+            }
+        }
+        assertThat(found(
+                        "(?m)^\\| `(LMQ\\d{3})` (?:\\| [^|]+ ){3}\\|$",
+                        Files.readString(Path.of("../docs/messages.md"))))
+                .containsExactlyElementsOf(used);
+    }
+}
