@@ -41,7 +41,8 @@ class LinkFuzzTest {
     void onlyAMemberOfThisClusterMayRelayACall() {
         assertThat(staysOpen(call(introduce(CARD, new ByteWriter(256))))).isTrue();
         assertThat(staysOpen(call(new ByteWriter(256)))).isFalse();
-        assertThat(staysOpen(call(introduce(CARD.of(0, CARD.replica()), new ByteWriter(256))))).isFalse();
+        assertThat(staysOpen(call(introduce(CARD.of(0, CARD.replica()), new ByteWriter(256)))))
+                .isFalse();
     }
 
     private static ByteWriter call(ByteWriter out) {
