@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.guard.Guard;
@@ -18,7 +19,9 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.Cancel;
+import org.larchmq.broker.session.ScheduleRequest.CancelAll;
 import org.larchmq.broker.session.ScheduleRequest.Filter;
+import org.larchmq.broker.session.ScheduleRequest.ListWaiting;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.ScheduleRequest.Move;
 import org.larchmq.broker.session.Views;
@@ -59,7 +62,6 @@ public final class Scheduling {
      * with millions of them.
      */
     public void run(Client client, int requestId, ScheduleRequest request) {
-
         if (shard.cycle().isEnding() || client.hasEnded()) return;
         try {
             if (schedule.index()) shard.loop().execute(() -> run(client, requestId, request));
@@ -79,6 +81,7 @@ public final class Scheduling {
         try {
             if (request instanceof Cancel cancel) checkMayChange(client, cancel.messages());
             else if (request instanceof Move move) checkMayChange(client, List.of(move.message()));
+            else checkIsOwner(client);
         } catch (ProtocolException e) {
             client.output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
             return;
@@ -86,6 +89,8 @@ public final class Scheduling {
         Answer answer;
         if (request instanceof Cancel cancel) answer = cancel(cancel.messages());
         else if (request instanceof Move move) answer = move(move.message(), move.deliverAtMillis());
+        else if (request instanceof ListWaiting list) answer = list(list);
+        else if (request instanceof CancelAll all) answer = cancelAll(all);
         else throw new AssertionError("no rule for " + request);
         shard.cycle().whenCommitted(client.output(), () -> client.output().answered(requestId, answer));
         shard.cycle().schedule();
@@ -184,6 +189,34 @@ public final class Scheduling {
                 Instant.ofEpochMilli(place.dueMillis()),
                 Views.address(destination.isTopic(), destination.name()),
                 place.entryBytes());
+    }
+
+    private static void checkIsOwner(Client client) {
+        if (client.user().equals(Caller.OWNER)) return;
+        throw new ProtocolException(
+                ErrorCode.AUTHORIZATION,
+                "only the owner of the data directory may do this here; others use 'larchmq schedule' or the HTTP API");
+    }
+
+    /** The first line of a page says where the next one begins. */
+    private Answer list(ListWaiting request) {
+        Page page = page(request.filter(), request.after());
+        StringBuilder lines = new StringBuilder("next=" + page.next + "\n");
+        for (DelayedPlace place : page.found) lines.append(line(place)).append('\n');
+        return new Answer.Report(lines.toString(), page.next.isEmpty());
+    }
+
+    private String line(DelayedPlace place) {
+        Destination destination = shard.state().destination(place.destinationId());
+        return "id=" + new MessageId(place.producerId(), place.sequence()) + "\tdue=" + place.dueMillis() + "\tkind="
+                + (destination.isTopic() ? "topic" : "queue") + "\tdestination=" + destination.name() + "\tbytes="
+                + place.entryBytes();
+    }
+
+    private Answer cancelAll(CancelAll request) {
+        Page page = page(request.filter(), request.after());
+        if (!request.isDryRun()) cancelPlaces(page.found);
+        return new Answer.Report("next=" + page.next + "\nmessages=" + page.found.size() + "\n", page.next.isEmpty());
     }
 
     private record Page(List<DelayedPlace> found, String next) {}

@@ -57,28 +57,79 @@ public sealed interface ScheduleRequest {
     /** Gives a message another delivery time, ms since 1970. */
     record Move(MessageId message, long deliverAtMillis) implements ScheduleRequest {}
 
+    /** Lists messages in the order of delivery. @param after what the page before has said; empty for the first one */
+    record ListWaiting(Filter filter, String after) implements ScheduleRequest {}
+
     /**
-     * Reads a request as text: "schedule cancel" and ids, or "schedule move", an id and a time in ms since 1970.
+     * Cancels what a filter names, page by page.
+     *
+     * @param after    as in {@link ListWaiting}
+     * @param isDryRun whether the messages are only counted
+     */
+    record CancelAll(Filter filter, String after, boolean isDryRun) implements ScheduleRequest {}
+
+    /**
+     * Reads the text of a client's command: "schedule", and what {@link #parse} reads.
      *
      * @throws ProtocolException UNSUPPORTED for another command, ILLEGAL_STATE for a malformed operand
      */
-    static ScheduleRequest parse(String text) {
-        List<String> words = List.of(text.strip().split("\\s+"));
-        String verb = words.size() > 1 && words.get(0).equals("schedule") ? words.get(1) : "";
-        try {
-            if (verb.equals("cancel"))
-                return new Cancel(words.stream().skip(2).map(MessageId::parse).toList());
-            if (verb.equals("move") && words.size() == 4)
-                return new Move(MessageId.parse(words.get(2)), Long.parseLong(words.get(3)));
-        } catch (NumberFormatException e) {
+    static ScheduleRequest ofCommand(String command) {
+        if (!command.startsWith("schedule ")) {
             throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, "'" + words.get(3) + "' is not a time in ms since 1970");
+                    ErrorCode.UNSUPPORTED,
+                    "the messaging port takes only commands about the schedule; everything else is administered over HTTP, on admin.port");
+        }
+        try {
+            return parse(command.substring("schedule ".length()));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(ErrorCode.ILLEGAL_STATE, e.getMessage());
         }
-        throw new ProtocolException(
-                verb.isEmpty() ? ErrorCode.UNSUPPORTED : ErrorCode.ILLEGAL_STATE,
-                "the messaging port takes 'schedule cancel ID...' and 'schedule move ID TIME' only; everything else is"
-                        + " administered over HTTP, on admin.port");
+    }
+
+    /**
+     * Reads a request: "cancel" and ids, "move", an id and a time; "list", "count" or
+     * "cancelall" and with tabs between them: after, kind, destination, from, to (times in ms since 1970, or empty).
+     *
+     * @throws IllegalArgumentException when an operand is none
+     */
+    static ScheduleRequest parse(String text) {
+        String verb = text.contains(" ") ? text.substring(0, text.indexOf(' ')) : text;
+        String rest = text.substring(Math.min(text.length(), verb.length() + 1));
+        switch (verb) {
+            case "cancel" -> {
+                return new Cancel(rest.strip()
+                        .lines()
+                        .flatMap(line -> List.of(line.split(" ")).stream())
+                        .map(MessageId::parse)
+                        .toList());
+            }
+            case "move" -> {
+                String[] words = rest.split(" ");
+                if (words.length == 2) return new Move(MessageId.parse(words[0]), millis(words[1], 0));
+            }
+            case "list", "count", "cancelall" -> {
+                String[] operands = rest.split("\t", -1);
+                if (operands.length == 5) return page(verb, operands);
+            }
+            default -> {}
+        }
+        throw new IllegalArgumentException(
+                "there is no command 'schedule " + verb + "' with these operands; there are: list, cancel, move");
+    }
+
+    private static ScheduleRequest page(String verb, String[] operands) {
+        Filter filter = new Filter(
+                operands[1], operands[2], millis(operands[3], Long.MIN_VALUE), millis(operands[4], Long.MAX_VALUE));
+        if (verb.equals("list")) return new ListWaiting(filter, operands[0]);
+        return new CancelAll(filter, operands[0], verb.equals("count"));
+    }
+
+    private static long millis(String text, long otherwise) {
+        if (text.isEmpty()) return otherwise;
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a time in ms since 1970");
+        }
     }
 }

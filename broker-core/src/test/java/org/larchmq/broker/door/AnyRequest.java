@@ -276,7 +276,7 @@ final class AnyRequest {
     private void administer() {
         String command = one(COMMANDS).replace("%d", "" + random.nextInt(20));
         while (command.contains("%s")) command = command.replaceFirst("%s", one(NAMES));
-        if (command.startsWith("schedule ")) session.reschedule(request(), ScheduleRequest.parse(command));
+        if (command.startsWith("schedule ")) session.reschedule(request(), ScheduleRequest.ofCommand(command));
         else
             client.admin(
                     command, reply -> assertThat(reply.code()).as(reply.text()).isNotEqualTo(ErrorCode.INTERNAL));

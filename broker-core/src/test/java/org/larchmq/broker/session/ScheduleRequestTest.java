@@ -11,12 +11,15 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ScheduleRequest.Cancel;
+import org.larchmq.broker.session.ScheduleRequest.CancelAll;
+import org.larchmq.broker.session.ScheduleRequest.Filter;
+import org.larchmq.broker.session.ScheduleRequest.ListWaiting;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.ScheduleRequest.Move;
-import org.larchmq.message.ProtocolException;
 
 /** What people type about delayed messages is read as it is meant, or refused with what can be typed. */
 class ScheduleRequestTest {
+    private static final Filter ALL = new Filter("", "", Long.MIN_VALUE, Long.MAX_VALUE);
 
     static Stream<Arguments> requests() {
         MessageId id = new MessageId(0x1f, 42);
@@ -24,13 +27,19 @@ class ScheduleRequestTest {
                 Arguments.of("cancel ID:1f-42", new Cancel(List.of(id))),
                 Arguments.of("cancel ID:1f-42 ID:1f-43", new Cancel(List.of(id, new MessageId(0x1f, 43)))),
                 Arguments.of("cancel ID:1f-42\nID:1f-43\n", new Cancel(List.of(id, new MessageId(0x1f, 43)))),
-                Arguments.of("move ID:1f-42 1700000000000", new Move(id, 1_700_000_000_000L)));
+                Arguments.of("move ID:1f-42 1700000000000", new Move(id, 1_700_000_000_000L)),
+                Arguments.of("list \t\t\t\t", new ListWaiting(ALL, "")),
+                Arguments.of(
+                        "list 5_6_7\tqueue\tall my orders\t10\t20",
+                        new ListWaiting(new Filter("queue", "all my orders", 10, 20), "5_6_7")),
+                Arguments.of("count \t\t\t\t", new CancelAll(ALL, "", true)),
+                Arguments.of("cancelall \t\t\t\t", new CancelAll(ALL, "", false)));
     }
 
     @ParameterizedTest
     @MethodSource("requests")
     void aRequestIsReadWithItsOperands(String text, ScheduleRequest request) {
-        assertThat(ScheduleRequest.parse("schedule " + text)).isEqualTo(request);
+        assertThat(ScheduleRequest.parse(text)).isEqualTo(request);
     }
 
     @ParameterizedTest
@@ -50,7 +59,7 @@ class ScheduleRequestTest {
                 "delete ID:1f-42"
             })
     void whatIsNoneIsRefused(String text) {
-        assertThatThrownBy(() -> ScheduleRequest.parse("schedule " + text)).isInstanceOf(ProtocolException.class);
+        assertThatThrownBy(() -> ScheduleRequest.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
@@ -65,10 +74,10 @@ class ScheduleRequestTest {
     @Test
     void aRequestNamesSoManyMessagesAndNotMore() {
         String most = "ID:1f-42 ".repeat(ScheduleRequest.MOST_MESSAGES);
-        assertThat(((Cancel) ScheduleRequest.parse("schedule cancel " + most)).messages())
+        assertThat(((Cancel) ScheduleRequest.parse("cancel " + most)).messages())
                 .hasSize(ScheduleRequest.MOST_MESSAGES);
-        assertThatThrownBy(() -> ScheduleRequest.parse("schedule cancel " + most + "ID:1f-43"))
-                .isInstanceOf(ProtocolException.class)
+        assertThatThrownBy(() -> ScheduleRequest.parse("cancel " + most + "ID:1f-43"))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("make several requests");
     }
 }

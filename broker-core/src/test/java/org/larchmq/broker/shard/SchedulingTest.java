@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.Views.ScheduledView;
+import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
 import org.larchmq.message.DestinationKind;
@@ -169,6 +170,39 @@ class SchedulingTest {
                 .isSorted();
         assertThat(broker.scheduled(new ScheduleRequest.Filter("topic", "orders", 0, Long.MAX_VALUE)))
                 .isEmpty();
+    }
+
+    @Test
+    void waitingMessagesAreListedAndCancelledPageByPage() {
+        SimulatedClient operator = broker.connectAs(Authenticator.OPERATOR);
+        for (int i = 0; i < 2_500; i++) send(i, 10_000 + i * 7919 % 2_500);
+        long from = clock.currentTimeMillis() + 10_100;
+        String filter = "\tqueue\torders\t" + from + "\t" + (from + 2_000);
+        List<String> listed = pages(operator, "list", filter);
+        assertThat(listed).hasSize(2_000).isSortedAccordingTo((a, b) -> due(a).compareTo(due(b)));
+        assertThat(pages(operator, "count", filter)).containsExactly("messages=1000", "messages=1000", "messages=0");
+        assertThat(pages(operator, "list", "\ttopic\torders\t\t")).isEmpty();
+        pages(operator, "cancelall", filter);
+        assertThat(broker.shard.state().schedule().size()).isEqualTo(500);
+        assertThat(ask(client, "schedule list \t\t\t\t").code()).isEqualTo(ErrorCode.AUTHORIZATION);
+    }
+
+    private static String due(String line) {
+        return line.substring(line.indexOf("due="), line.indexOf("\tkind"));
+    }
+
+    private List<String> pages(SimulatedClient by, String verb, String filter) {
+        List<String> lines = new ArrayList<>();
+        String next = "";
+        do {
+            List<String> page = ask(by, "schedule " + verb + " " + next + filter)
+                    .name()
+                    .lines()
+                    .toList();
+            next = page.get(0).substring("next=".length());
+            lines.addAll(page.subList(1, page.size()));
+        } while (!next.isEmpty());
+        return lines;
     }
 
     @Test

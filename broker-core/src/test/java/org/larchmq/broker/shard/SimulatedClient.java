@@ -442,7 +442,7 @@ public final class SimulatedClient implements SessionOutput {
         }
         ScheduleRequest request;
         try {
-            request = ScheduleRequest.parse(text);
+            request = ScheduleRequest.ofCommand(text);
         } catch (ProtocolException e) {
             answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
             return;

@@ -77,7 +77,7 @@ final class Requests {
         in.end();
         ScheduleRequest request;
         try {
-            request = ScheduleRequest.parse(text);
+            request = ScheduleRequest.ofCommand(text);
         } catch (ProtocolException e) {
             session.broker().client().output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
             return;
