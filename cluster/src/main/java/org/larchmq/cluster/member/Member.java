@@ -19,6 +19,7 @@ import org.larchmq.cluster.link.Relay;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.Envelope;
+import org.larchmq.cluster.quorum.Message;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.core.Quorum;
 import org.slf4j.Logger;
@@ -51,6 +52,7 @@ public final class Member implements Exchange, Life.Listener {
     private Roster roster;
     private Life life; // null until the store is open
     private Departure departure; // null unless this broker makes room for another leader
+    private Envelope missedVoteRequest; // a successor asks just while its predecessor's store is closed
     private final Reports reports = new Reports();
     private News lastNews = new News(0, null, List.of());
     private int toldEpoch = -1;
@@ -158,13 +160,14 @@ public final class Member implements Exchange, Life.Listener {
             store.close();
             return;
         }
-
         Quorum earlier = life == null ? null : life.quorum();
         LogOfLife log = new LogOfLife(store, roster, this::now, cluster.keepForReplicas(), links::flush);
         life = new Life(place, settings, front, this, log, opened -> quorum(earlier, opened));
         joined.complete(null);
         life.begin();
         told(lastNews); // perhaps it came before there was anybody to hear it
+        if (missedVoteRequest != null) life.receive(missedVoteRequest);
+        missedVoteRequest = null;
     }
 
     private Quorum quorum(Quorum earlier, StoreLog log) {
@@ -324,7 +327,8 @@ public final class Member implements Exchange, Life.Listener {
 
     @Override
     public void received(Envelope envelope) {
-        if (life != null) life.receive(envelope);
+        if (life != null && !life.isOver()) life.receive(envelope);
+        else if (envelope.message() instanceof Message.VoteRequest) missedVoteRequest = envelope;
     }
 
     @Override
@@ -343,6 +347,7 @@ public final class Member implements Exchange, Life.Listener {
 
     /** Has another broker lead, and goes on as its follower. */
     private void handOver(ReplicaId next) {
+        if (departure != null && departure.isOf(life)) return; // commands are repeated until they are done
         departure = new Departure(place, life, next);
         departure.begin(front, standing(), links.card(next));
     }

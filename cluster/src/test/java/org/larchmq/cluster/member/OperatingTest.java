@@ -51,6 +51,21 @@ class OperatingTest {
         }
     }
 
+    /** The successor asks for the vote while the store of the old leader is being opened again. */
+    @Test
+    void leadershipMovesWhenTheOldLeadersVoteIsNeeded() {
+        members.add(TestMember.started(Options.first()));
+        members.add(TestMember.started(Options.joining(members.get(0))));
+        for (int i = 0; i < 12; i++) {
+            TestMember from = leader();
+            TestMember to = members.get(1 - members.indexOf(from));
+            from.awaitInStep(2, 2);
+            assertThat(from.decided("move")).startsWith("done=");
+            TestMember.await("it hands over", () -> !from.leads());
+            assertThat(leader()).as("leader after move %d", i).isSameAs(to);
+        }
+    }
+
     @Test
     void aDrainedBrokerLeadsOnlyWhileNoOtherOneCan() throws Exception {
         startThree();

@@ -214,10 +214,14 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     /** Waits until so many of three voters are. */
-    void awaitInStep(int voters) {
-        TestMember.await(voters + " voters are in step", () -> {
+    void awaitInStep(int inStep) {
+        awaitInStep(inStep, 3);
+    }
+
+    void awaitInStep(int inStep, int voters) {
+        TestMember.await(inStep + " voters are in step", () -> {
             String status = answer("status");
-            return status.contains("replicas=3") && status.split("state=in step", -1).length == voters + 1;
+            return status.contains("replicas=" + voters) && status.split("state=in step", -1).length == inStep + 1;
         });
     }
 

@@ -55,6 +55,9 @@ final class ClusterCommands {
                 description = "The broker that is to lead; any that is in step if not given.")
         private String to;
 
+        private String leader;
+        private int askedEpoch = -1;
+
         @Override
         String change(int timeoutSeconds) throws IOException, InterruptedException {
             ClusterReport before = target.serving();
@@ -62,21 +65,25 @@ final class ClusterCommands {
             boolean isThere = before.broker(id).filter(ClusterCommands::leads).isPresent();
             if (isThere) return "The broker at " + before.leader() + " leads already.";
             String remedy = "'larchmq cluster status' tells who leads";
-            boolean[] told = {false};
-            ClusterTarget.await(timeoutSeconds, remedy, () -> {
-                if (!told[0]) {
-                    String missing = target.leader(("move " + id).strip());
-                    told[0] = missing.isEmpty();
-                    return missing.isEmpty() ? "the broker at " + before.leader() + " still leads" : missing;
-                }
-                ClusterReport now = target.report();
-                if (!now.isServing() || now.leader().equals(before.leader())) return "no other broker leads yet";
-                boolean isWanted = id.isEmpty()
-                        || now.broker(id).filter(ClusterCommands::leads).isPresent();
-                told[0] = isWanted; // otherwise it has failed meanwhile, and is asked for again
-                return isWanted ? "" : "the broker at " + now.leader() + " leads";
-            });
-            return "The broker at " + target.report().leader() + " leads now.";
+            ClusterTarget.await(timeoutSeconds, remedy, () -> missing(before.leader(), id));
+            return "The broker at " + leader + " leads now.";
+        }
+
+        /** Asks each leader that is not the wanted one to hand over: an election may bring back the old one. */
+        private String missing(String oldLeader, String id) throws IOException {
+            ClusterReport now = target.report();
+            if (!now.isServing()) return "no other broker leads yet";
+            leader = now.leader();
+            boolean isWanted = id.isEmpty()
+                    ? !leader.equals(oldLeader)
+                    : now.broker(id).filter(ClusterCommands::leads).isPresent();
+            if (isWanted) return "";
+            if (now.number("epoch") != askedEpoch) {
+                String missing = target.command(leader, ("move " + id).strip());
+                if (!missing.isEmpty()) return missing;
+                askedEpoch = now.number("epoch");
+            }
+            return "the broker at " + leader + " still leads";
         }
     }
 

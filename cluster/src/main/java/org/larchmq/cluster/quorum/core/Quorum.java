@@ -46,6 +46,7 @@ public final class Quorum {
         this.mending = new Mending(self);
         ReplicaId leader = earlier.leader();
         become(new Follower(self, self.id().equals(leader) ? null : leader), now);
+        if (role.leader() == null) role.putOff(now); // a former leader lets its successor stand first
     }
 
     Quorum(Replica self, long now) {
