@@ -2,11 +2,14 @@ package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.state.StagedMessages.Piece;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.store.catalog.CatalogKey;
@@ -16,15 +19,20 @@ import org.larchmq.store.catalog.CatalogKey;
  * those of prepared branches. Shard thread only.
  */
 public final class OpenTransactions implements StatePart {
-    private static final CatalogKey RECORD = new CatalogKey("transactions", 0);
+    private static final String SECTION = "transactions";
     private static final int HEAD_RECORD = 2;
-    private static final int MESSAGES_PER_RECORD = 4096;
 
     private final PreparedBranches branches;
-    private final Map<Long, List<StagedMessage>> open = new LinkedHashMap<>();
+    private final Map<Long, StagedMessages> open = new LinkedHashMap<>();
+    /** What the last checkpoint has of each transaction, piece by piece. */
+    private final Map<Long, List<Recorded>> recorded = new HashMap<>();
+    /** Records that the next checkpoint deletes. */
+    private final List<CatalogKey> outdated = new ArrayList<>();
+
+    private long nextRecord;
     private int lastIndex;
-    /** Whether the last checkpoint has them otherwise: there may be a million, and writing them keeps everybody waiting. */
-    private boolean isChanged = true;
+
+    private record Recorded(CatalogKey key, Piece piece) {}
 
     OpenTransactions(PreparedBranches branches) {
         this.branches = branches;
@@ -36,14 +44,14 @@ public final class OpenTransactions implements StatePart {
     // ---- changes
 
     void add(long transactionId, StagedMessage message) {
-        isChanged = true;
-        open.computeIfAbsent(transactionId, id -> new StagedMessages()).add(message);
+        open.computeIfAbsent(transactionId, StagedMessages::new).add(message);
     }
 
     /** The transaction ends, or becomes a prepared branch. @return what was staged for it, perhaps nothing */
     List<StagedMessage> remove(long transactionId) {
         List<StagedMessage> staged = open.remove(transactionId);
-        isChanged |= staged != null;
+        List<Recorded> records = recorded.remove(transactionId);
+        if (records != null) records.forEach(record -> outdated.add(record.key()));
         return staged == null ? new ArrayList<>(0) : staged;
     }
 
@@ -53,14 +61,12 @@ public final class OpenTransactions implements StatePart {
         int index = indexOf(staged, formerOffset);
         if (index < 0) return false;
         staged.set(index, staged.get(index).movedTo(newOffset, newEntryBytes));
-        isChanged = true;
         return true;
     }
 
     /** The broker that could have committed them is gone. */
     void clear() {
-        isChanged = true;
-        open.clear();
+        for (long transactionId : List.copyOf(open.keySet())) remove(transactionId);
     }
 
     // ---- looking
@@ -68,18 +74,21 @@ public final class OpenTransactions implements StatePart {
     /** What is staged for an open transaction or a prepared branch; empty when there is none of this number. */
     List<StagedMessage> of(long transactionId) {
         PreparedBranch branch = branches.of(transactionId);
-        return branch == null ? open.getOrDefault(transactionId, List.of()) : branch.staged();
+        List<StagedMessage> staged = branch == null ? open.get(transactionId) : branch.staged();
+        return staged == null ? List.of() : staged;
     }
 
     /** Without those of prepared branches. */
-    Map<Long, List<StagedMessage>> all() {
+    Map<Long, StagedMessages> all() {
         return open;
     }
 
     /** Messages of open transactions and prepared branches before a place in the log, at most so many. */
     public List<StagedPlace> before(long physicalOffset, int limit) {
         List<StagedPlace> found = new ArrayList<>();
-        open.forEach((id, staged) -> addBefore(physicalOffset, limit, id, staged, found));
+        open.forEach((id, staged) -> {
+            if (staged.oldestOffset() < physicalOffset) addBefore(physicalOffset, limit, id, staged, found);
+        });
         for (PreparedBranch branch : branches.all()) {
             addBefore(physicalOffset, limit, branch.transactionId(), branch.staged(), found);
         }
@@ -124,8 +133,9 @@ public final class OpenTransactions implements StatePart {
 
     /** Number of destinations and priorities that the messages of an open transaction go to. */
     public int destinationsOf(long transactionId) {
+        if (!open.containsKey(transactionId)) return 0;
         Set<Long> seen = new HashSet<>();
-        for (StagedMessage message : open.getOrDefault(transactionId, List.of())) {
+        for (StagedMessage message : open.get(transactionId)) {
             seen.add(Queues.idOf(message.destinationId(), message.priority()));
         }
         return seen.size();
@@ -136,31 +146,41 @@ public final class OpenTransactions implements StatePart {
     @Override
     public long oldestNeeded(long forOthers) {
         long oldest = forOthers;
-        for (List<StagedMessage> staged : open.values()) {
-            for (StagedMessage message : staged) oldest = Math.min(oldest, message.physicalOffset());
-        }
+        for (StagedMessages staged : open.values()) oldest = Math.min(oldest, staged.oldestOffset());
         return oldest;
     }
 
     @Override
     public Set<String> sections() {
-        return Set.of(RECORD.section());
+        return Set.of(SECTION);
     }
 
+    /** Gives each piece a record of its own, numbered in the order in which they are to be read. */
     @Override
     public void checkpoint(CheckpointCodec.Changed into) {
-        if (!isChanged) return;
-        isChanged = false;
-        int messages = open.values().stream().mapToInt(List::size).sum();
-        ByteWriter out = new ByteWriter(64 + messages * (StagedMessage.FEWEST_BYTES + 1));
-        write(out, () -> {}, () -> {});
-        into.puts().put(RECORD, out.toByteArray());
+        into.deletes().addAll(outdated);
+        outdated.clear();
+        open.forEach((id, staged) -> {
+            List<Recorded> records = recorded.computeIfAbsent(id, first -> new ArrayList<>(1));
+            List<Piece> pieces = staged.pieces();
+            for (int i = 0; i < pieces.size(); i++) {
+                if (i == records.size()) records.add(new Recorded(new CatalogKey(SECTION, nextRecord++), null));
+                if (records.get(i).piece() == pieces.get(i)) continue;
+                records.set(i, new Recorded(records.get(i).key(), pieces.get(i)));
+                into.puts().put(records.get(i).key(), pieces.get(i).bytes());
+            }
+        });
     }
 
     @Override
     public void restore(Map<CatalogKey, byte[]> records) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(records.get(RECORD)));
-        while (in.remaining() > 0) read(in);
+        outdated.addAll(records.keySet()); // the next checkpoint numbers the pieces anew
+        outdated.sort(Comparator.comparingLong(CatalogKey::id));
+        for (CatalogKey key : outdated) {
+            ByteReader in = new ByteReader(ByteBuffer.wrap(records.get(key)));
+            while (in.remaining() > 0) read(in);
+            nextRecord = key.id() + 1;
+        }
     }
 
     @Override
@@ -175,29 +195,19 @@ public final class OpenTransactions implements StatePart {
         return true;
     }
 
-    /**
-     * Writes pieces of some thousand messages; those of one transaction may take several:
-     *
-     * <pre>
-     * piece: id 8, messages 4, per message: destinationId 4, priority 1, volatile 1, physicalOffset 8, entryBytes 4,
-     *        tagHash 4, deliverAt 8 (0 with the commit), with a deliverAt also: producerId 8, sequence 8
-     * </pre>
-     */
+    /** Writes the pieces of all transactions; {@link StagedMessages} has their layout. */
     void write(ByteWriter out, Runnable beforePiece, Runnable afterPiece) {
-        open.forEach((id, staged) -> {
-            for (int from = 0; from < staged.size(); from += MESSAGES_PER_RECORD) {
+        for (StagedMessages staged : open.values()) {
+            for (Piece piece : staged.pieces()) {
                 beforePiece.run();
-                out.putLong(id);
-                StagedMessage.writeAll(staged.subList(from, Math.min(staged.size(), from + MESSAGES_PER_RECORD)), out);
+                out.putBytes(piece.bytes());
                 afterPiece.run();
             }
-        });
+        }
     }
 
     /** Reads one piece. */
     void read(ByteReader in) {
-        isChanged = true;
-        long transactionId = in.getLong();
-        StagedMessage.readAll(in, open.computeIfAbsent(transactionId, id -> new StagedMessages()));
+        StagedMessage.readAll(in, open.computeIfAbsent(in.getLong(), StagedMessages::new));
     }
 }

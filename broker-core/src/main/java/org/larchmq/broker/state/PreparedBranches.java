@@ -179,7 +179,7 @@ public final class PreparedBranches implements StatePart {
             branch = new PreparedBranch(
                     new BranchPrepared(transactionId, id, user, preparedAtMillis, new AckList()),
                     outcome,
-                    new StagedMessages());
+                    new StagedMessages(transactionId));
             add(branch);
         }
         StagedMessage.readAll(in, branch.staged());

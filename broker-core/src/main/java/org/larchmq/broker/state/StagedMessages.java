@@ -1,27 +1,45 @@
 package org.larchmq.broker.state;
 
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
 
 /**
- * The messages of one transaction, packed into arrays of numbers. A million messages may be staged, and the garbage collector
- * would stop all clients to copy an object for each. Shard thread only.
+ * The messages of one transaction, kept in the pieces that checkpoints and segment heads are made of. A million messages may be
+ * staged, and all clients would wait while they are encoded at once. One piece at a time is decoded, so walk the list in order.
+ * Shard thread only.
  *
  * <pre>
- * row:   physicalOffset | destinationId, entryBytes | tagHash, keyHash | priority, volatile
- * delay: deliverAtMillis | producerId | sequence
+ * piece: transactionId 8, messages 4, per message: destinationId 4, priority 1, volatile 1, physicalOffset 8, entryBytes 4,
+ *        tagHash 4, keyHash 4, deliverAt 8 (0 with the commit), with a deliverAt also: producerId 8, sequence 8
  * </pre>
  */
 final class StagedMessages extends AbstractList<StagedMessage> implements RandomAccess {
-    private static final int ROW_WORDS = 4;
-    private static final int DELAY_WORDS = 3;
+    static final int PIECE_MESSAGES = 4096;
 
-    private long[] rows = new long[ROW_WORDS];
-    private long[] delays; // null until a message is delayed
+    private final long transactionId;
+    private final List<Piece> pieces = new ArrayList<>(1); // null in place of the decoded piece after it has changed
+    private StagedRows rows = new StagedRows();
+    private int decoded;
     private int size;
+
+    /**
+     * Up to {@link #PIECE_MESSAGES} messages. A change makes a new piece.
+     *
+     * @param bytes        read-only: the checkpoint's thread may be writing them
+     * @param oldestOffset the smallest physicalOffset of the messages
+     */
+    record Piece(byte[] bytes, long oldestOffset) {}
+
+    StagedMessages(long transactionId) {
+        this.transactionId = transactionId;
+    }
 
     @Override
     public int size() {
@@ -30,78 +48,77 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
 
     @Override
     public StagedMessage get(int index) {
-        int row = Objects.checkIndex(index, size) * ROW_WORDS;
-        int delay = index * DELAY_WORDS;
-        return new StagedMessage(
-                high(rows[row + 1]),
-                high(rows[row + 3]),
-                (int) rows[row + 3] != 0,
-                rows[row],
-                (int) rows[row + 1],
-                high(rows[row + 2]),
-                (int) rows[row + 2],
-                delays == null ? 0 : delays[delay],
-                delays == null ? 0 : delays[delay + 1],
-                delays == null ? 0 : delays[delay + 2]);
+        return decode(Objects.checkIndex(index, size) / PIECE_MESSAGES).get(index % PIECE_MESSAGES);
     }
 
     @Override
     public boolean add(StagedMessage message) {
-        if (size == capacity()) resize(Math.max(8, 2 * size));
-        put(size++, message);
+        int last = size / PIECE_MESSAGES;
+        if (last == pieces.size()) {
+            leaveFor(last);
+            pieces.add(null);
+        }
+        decode(last).add(message);
+        pieces.set(last, null);
+        size++;
         return true;
     }
 
     @Override
     public StagedMessage set(int index, StagedMessage message) {
         StagedMessage before = get(index);
-        put(index, message);
+        rows.set(index % PIECE_MESSAGES, message);
+        pieces.set(decoded, null);
         return before;
     }
 
     @Override
     public boolean removeIf(Predicate<? super StagedMessage> isRemoved) {
-        int kept = 0;
-        for (StagedMessage message : this) if (!isRemoved.test(message)) put(kept++, message);
-        boolean isChanged = kept < size;
-        size = kept;
-        return isChanged;
+        if (stream().noneMatch(isRemoved)) return false;
+        List<StagedMessage> kept = stream().filter(isRemoved.negate()).toList();
+        clear();
+        kept.forEach(this::add);
+        return true;
     }
 
     @Override
     public void clear() {
+        pieces.clear();
+        rows = new StagedRows();
         size = 0;
-        resize(0);
     }
 
-    private void put(int index, StagedMessage message) {
-        int row = index * ROW_WORDS;
-        rows[row] = message.physicalOffset();
-        rows[row + 1] = pair(message.destinationId(), message.entryBytes());
-        rows[row + 2] = pair(message.tagHash(), message.keyHash());
-        rows[row + 3] = pair(message.priority(), message.isVolatile() ? 1 : 0);
-        if (delays == null && message.deliverAtMillis() == 0) return;
-        if (delays == null) delays = new long[capacity() * DELAY_WORDS];
-        int delay = index * DELAY_WORDS;
-        delays[delay] = message.deliverAtMillis();
-        delays[delay + 1] = message.producerId();
-        delays[delay + 2] = message.sequence();
+    /** Returns all pieces in order. A piece that has not changed is the same object as the last time. */
+    List<Piece> pieces() {
+        encode();
+        return List.copyOf(pieces);
     }
 
-    private int capacity() {
-        return rows.length / ROW_WORDS;
+    /** Returns the smallest physicalOffset of the messages; {@code Long.MAX_VALUE} without any. */
+    long oldestOffset() {
+        return pieces().stream().mapToLong(Piece::oldestOffset).min().orElse(Long.MAX_VALUE);
     }
 
-    private void resize(int messages) {
-        rows = Arrays.copyOf(rows, messages * ROW_WORDS);
-        if (delays != null) delays = Arrays.copyOf(delays, messages * DELAY_WORDS);
+    private StagedRows decode(int piece) {
+        if (piece == decoded) return rows;
+        leaveFor(piece);
+        ByteReader in = new ByteReader(ByteBuffer.wrap(pieces.get(piece).bytes()));
+        in.skip(Long.BYTES);
+        StagedMessage.readAll(in, rows);
+        return rows;
     }
 
-    private static long pair(int high, int low) {
-        return (long) high << Integer.SIZE | Integer.toUnsignedLong(low);
+    private void leaveFor(int piece) {
+        encode();
+        rows.clear();
+        decoded = piece;
     }
 
-    private static int high(long pair) {
-        return (int) (pair >> Integer.SIZE);
+    private void encode() {
+        if (pieces.isEmpty() || pieces.get(decoded) != null) return;
+        ByteWriter out = new ByteWriter(Long.BYTES + Integer.BYTES + rows.size() * StagedMessage.FEWEST_BYTES);
+        StagedMessage.writeAll(rows, out.putLong(transactionId));
+        byte[] bytes = out.size() == out.array().length ? out.array() : out.toByteArray();
+        pieces.set(decoded, new Piece(bytes, rows.oldestOffset()));
     }
 }

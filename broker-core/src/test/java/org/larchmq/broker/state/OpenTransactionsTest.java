@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.AckList;
@@ -16,12 +17,14 @@ import org.larchmq.broker.state.OpenTransactions.StagedPlace;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.store.catalog.CatalogKey;
 
 class OpenTransactionsTest {
     private static final BranchId BRANCH = new BranchId(1, new byte[] {1}, new byte[] {2});
 
     private final PreparedBranches branches = new PreparedBranches();
     private final OpenTransactions open = new OpenTransactions(branches);
+    private final Map<CatalogKey, byte[]> catalog = new HashMap<>();
 
     private static StagedMessage message(int destinationId, long physicalOffset) {
         return new StagedMessage(destinationId, 4, false, physicalOffset, 100, -1, 5, 0, 0, 0);
@@ -72,26 +75,49 @@ class OpenTransactionsTest {
         assertThat(readBack(out, 4)).isEqualTo(expected);
     }
 
-    private boolean isInNextCheckpoint() {
+    /** Takes a checkpoint into the catalog; returns the number of records that were written. */
+    private int checkpoint(OpenTransactions of) {
         var changed = new CheckpointCodec.Changed(new HashMap<>(), new HashSet<>());
-        open.checkpoint(changed);
-        return !changed.puts().isEmpty();
+        of.checkpoint(changed);
+        catalog.keySet().removeAll(changed.deletes());
+        catalog.putAll(changed.puts());
+        assertThat(List.copyOf(restored().all().entrySet()))
+                .isEqualTo(List.copyOf(of.all().entrySet()));
+        return changed.puts().size();
+    }
+
+    private OpenTransactions restored() {
+        OpenTransactions restored = new OpenTransactions(new PreparedBranches());
+        restored.restore(catalog);
+        return restored;
     }
 
     @Test
-    void aCheckpointHasWhatIsStagedOnlyWhenThatHasChanged() {
-        assertThat(isInNextCheckpoint()).as("the first").isTrue();
-        assertThat(isInNextCheckpoint()).isFalse();
-        open.add(7, message(1, 10));
-        assertThat(isInNextCheckpoint()).as("staged").isTrue();
-        open.remove(8);
-        assertThat(isInNextCheckpoint()).as("nothing ended").isFalse();
-        open.moved(7, 10, 20, 100);
-        assertThat(isInNextCheckpoint()).as("moved").isTrue();
+    void aCheckpointWritesOnlyThePiecesThatHaveChanged() {
+        for (int i = 0; i < 10_000; i++) open.add(7, message(1, i));
+        assertThat(checkpoint(open)).as("the first").isEqualTo(3);
+        assertThat(checkpoint(open)).isZero();
+        open.add(7, message(1, 10_000));
+        open.add(6, message(1, 10_001));
+        assertThat(checkpoint(open)).as("staged").isEqualTo(2);
+        open.moved(7, 10, 20_000, 100);
+        assertThat(checkpoint(open)).as("moved").isEqualTo(1);
         open.remove(7);
-        assertThat(isInNextCheckpoint()).as("ended").isTrue();
+        assertThat(checkpoint(open)).as("ended").isZero();
         open.clear();
-        assertThat(isInNextCheckpoint()).as("forgotten").isTrue();
+        checkpoint(open);
+        assertThat(catalog).isEmpty();
+    }
+
+    @Test
+    void aRestoredStateLeavesNoOutdatedRecords() {
+        for (int i = 0; i < 10_000; i++) open.add(7 + i % 2, message(1, i));
+        checkpoint(open);
+        OpenTransactions next = restored();
+        next.remove(7);
+        next.add(8, message(1, 10_000));
+        checkpoint(next);
+        assertThat(catalog).hasSize(2);
     }
 
     @Test

@@ -30,7 +30,7 @@ class StagedMessagesTest {
         Predicate<StagedMessage> isUrgent = message -> message.priority() > 6;
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);
-            List<StagedMessage> packed = new StagedMessages();
+            List<StagedMessage> packed = new StagedMessages(7);
             List<StagedMessage> model = new ArrayList<>();
             for (int step = 0; step < 200; step++) {
                 StagedMessage message = any(random);
@@ -53,7 +53,32 @@ class StagedMessagesTest {
     }
 
     @Test
+    void changesInAnyPieceAreKept() {
+        Random random = new Random(1);
+        StagedMessages packed = new StagedMessages(7);
+        List<StagedMessage> model = new ArrayList<>();
+        for (int step = 0; step < 3 * StagedMessages.PIECE_MESSAGES + 5; step++) {
+            model.add(any(random));
+            packed.add(model.get(step));
+            if (random.nextInt(50) > 0) continue;
+            int index = random.nextInt(model.size());
+            StagedMessage other = any(random);
+            assertThat(packed.set(index, other)).isEqualTo(model.set(index, other));
+            if (random.nextBoolean()) continue;
+            long oldest = model.stream()
+                    .mapToLong(StagedMessage::physicalOffset)
+                    .min()
+                    .orElseThrow();
+            assertThat(packed.oldestOffset()).isEqualTo(oldest);
+        }
+        assertThat(List.copyOf(packed)).isEqualTo(model);
+        packed.removeIf(StagedMessage::isVolatile);
+        model.removeIf(StagedMessage::isVolatile);
+        assertThat(List.copyOf(packed)).isEqualTo(model);
+    }
+
+    @Test
     void spareRoomIsNotReadAsAMessage() {
-        assertThatThrownBy(() -> new StagedMessages().get(0)).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThatThrownBy(() -> new StagedMessages(7).get(0)).isInstanceOf(IndexOutOfBoundsException.class);
     }
 }

@@ -1,0 +1,105 @@
+package org.larchmq.broker.state;
+
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.RandomAccess;
+
+/**
+ * The decoded piece of {@link StagedMessages}, packed into arrays of numbers so that the garbage collector has no object to copy
+ * for each message. Shard thread only.
+ *
+ * <pre>
+ * row:   physicalOffset | destinationId, entryBytes | tagHash, keyHash | priority, volatile
+ * delay: deliverAtMillis | producerId | sequence
+ * </pre>
+ */
+final class StagedRows extends AbstractList<StagedMessage> implements RandomAccess {
+    private static final int ROW_WORDS = 4;
+    private static final int DELAY_WORDS = 3;
+
+    private long[] rows = new long[ROW_WORDS];
+    private long[] delays; // null until a message is delayed
+    private int size;
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public StagedMessage get(int index) {
+        int row = Objects.checkIndex(index, size) * ROW_WORDS;
+        int delay = index * DELAY_WORDS;
+        return new StagedMessage(
+                high(rows[row + 1]),
+                high(rows[row + 3]),
+                (int) rows[row + 3] != 0,
+                rows[row],
+                (int) rows[row + 1],
+                high(rows[row + 2]),
+                (int) rows[row + 2],
+                delays == null ? 0 : delays[delay],
+                delays == null ? 0 : delays[delay + 1],
+                delays == null ? 0 : delays[delay + 2]);
+    }
+
+    @Override
+    public boolean add(StagedMessage message) {
+        if (size == capacity()) resize(Math.max(8, 2 * size));
+        put(size++, message);
+        return true;
+    }
+
+    @Override
+    public StagedMessage set(int index, StagedMessage message) {
+        StagedMessage before = get(index);
+        put(index, message);
+        return before;
+    }
+
+    /** Keeps the room for the next piece. */
+    @Override
+    public void clear() {
+        size = 0;
+        delays = null;
+    }
+
+    /** Returns the smallest physicalOffset of the messages. */
+    long oldestOffset() {
+        long oldest = Long.MAX_VALUE;
+        for (int index = 0; index < size; index++) oldest = Math.min(oldest, rows[index * ROW_WORDS]);
+        return oldest;
+    }
+
+    private void put(int index, StagedMessage message) {
+        int row = index * ROW_WORDS;
+        rows[row] = message.physicalOffset();
+        rows[row + 1] = pair(message.destinationId(), message.entryBytes());
+        rows[row + 2] = pair(message.tagHash(), message.keyHash());
+        rows[row + 3] = pair(message.priority(), message.isVolatile() ? 1 : 0);
+        if (delays == null && message.deliverAtMillis() == 0) return;
+        if (delays == null) delays = new long[capacity() * DELAY_WORDS];
+        int delay = index * DELAY_WORDS;
+        delays[delay] = message.deliverAtMillis();
+        delays[delay + 1] = message.producerId();
+        delays[delay + 2] = message.sequence();
+    }
+
+    private int capacity() {
+        return rows.length / ROW_WORDS;
+    }
+
+    private void resize(int messages) {
+        rows = Arrays.copyOf(rows, messages * ROW_WORDS);
+        if (delays != null) delays = Arrays.copyOf(delays, messages * DELAY_WORDS);
+    }
+
+    private static long pair(int high, int low) {
+        return (long) high << Integer.SIZE | Integer.toUnsignedLong(low);
+    }
+
+    private static int high(long pair) {
+        return (int) (pair >> Integer.SIZE);
+    }
+}
