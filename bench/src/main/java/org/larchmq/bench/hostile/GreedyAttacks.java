@@ -1,5 +1,6 @@
 package org.larchmq.bench.hostile;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,10 +92,7 @@ final class GreedyAttacks {
 
     static String outputNobodyReads(Target target) throws Exception {
         List<RawPeer> peers = new ArrayList<>();
-        FrameBytes many = new FrameBytes(RawPeer.ADMIN).i32(1).name("status");
-        byte[] one = many.end();
-        byte[] frames = new byte[one.length * 500];
-        for (int i = 0; i < 500; i++) System.arraycopy(one, 0, frames, i * one.length, one.length);
+        byte[] frames = askingForPages(target);
         List<Thread> writers = new ArrayList<>();
         try {
             for (int i = 0; i < 20; i++) {
@@ -117,6 +115,31 @@ final class GreedyAttacks {
             Target.closeAll(peers);
         }
         return peers.size() + " connections asked and did not read";
+    }
+
+    /** Fills a queue, and returns short requests with long answers: 500 browsers, each asked for its first page. */
+    private static byte[] askingForPages(Target target) throws IOException {
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        try (RawPeer peer = target.logIn()) {
+            peer.fill("hostile.pages", 1000, 100);
+            for (int browser = 1; browser <= 500; browser++) {
+                frames.write(peer.createConsumer(browser, RawPeer.QUEUE, "hostile.pages", "", 2, 0));
+                frames.write(new FrameBytes(RawPeer.BROWSE)
+                        .i32(peer.nextRequest())
+                        .i32(browser)
+                        .i32(1000)
+                        .i32(1 << 20)
+                        .end());
+            }
+            for (int browser = 1; browser <= 500; browser++) {
+                frames.write(new FrameBytes(RawPeer.CLOSE_CONSUMER)
+                        .i32(peer.nextRequest())
+                        .i32(browser)
+                        .i64(0)
+                        .end());
+            }
+        }
+        return frames.toByteArray();
     }
 
     static String deliveriesNobodyReads(Target target) throws Exception {
