@@ -96,6 +96,7 @@ final class Routes extends Handler.Abstract {
     }
 
     private Reply route(Asked asked) throws IOException, InterruptedException {
+        ForeignPages.refuse(asked);
         Request request = asked.request();
         String path = String.valueOf(request.getHttpURI().getPath());
         if (HttpServer.SECURE.equals(

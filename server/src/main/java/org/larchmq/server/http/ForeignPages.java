@@ -1,0 +1,45 @@
+package org.larchmq.server.http;
+
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpURI;
+import org.larchmq.server.monitor.AdminError;
+
+/**
+ * Refuses what a page of another site makes a browser send. Such a page has no token, but it could read the metrics of a port on
+ * the loopback address, guess passwords there, and so lock users out. Proxies need no configuration.
+ */
+final class ForeignPages {
+    /** Hosts that nobody else can point at this machine. */
+    private static final Pattern OWN_HOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?|[\\d.]+|\\[.+]");
+
+    private ForeignPages() {}
+
+    /** @throws org.larchmq.server.monitor.AdminException FORBIDDEN */
+    static void refuse(Asked asked) {
+        if (isRebound(asked)) {
+            throw AdminError.FORBIDDEN.because(
+                    "this port is on the loopback address, and the request calls it by another name",
+                    "write localhost or an IP address; let a proxy on the same port number send that as Host");
+        }
+        // A browser sends JSON to another site only after asking for permission, which is never given.
+        boolean isJson = asked.header("Content-Type").toLowerCase(Locale.ROOT).startsWith("application/json");
+        if (asked.request().getMethod().equals("POST")
+                && !asked.header("Origin").isEmpty()
+                && !isJson) {
+            throw AdminError.FORBIDDEN.because(
+                    "the request may come from a page of another site", "send 'Content-Type: application/json'");
+        }
+    }
+
+    /** Recognizes DNS rebinding: the page names our port with its own host, while a proxy's address has the proxy's port. */
+    private static boolean isRebound(Asked asked) {
+        HttpURI named = asked.request().getHttpURI();
+        return !asked.isEncrypted()
+                && asked.request().getConnectionMetaData().getLocalSocketAddress() instanceof InetSocketAddress local
+                && local.getAddress().isLoopbackAddress()
+                && named.getPort() == local.getPort()
+                && !OWN_HOST.matcher(named.getHost()).matches();
+    }
+}
