@@ -14,6 +14,10 @@ import org.larchmq.tls.Tls;
 /** Sets Jetty up on the ports of administration, with its limits. */
 public final class HttpServer {
     static final int MOST_CONNECTIONS = 256;
+
+    /** Connections that may be accepted before {@link Crowd} has made room for them. */
+    private static final int ARRIVING = 32;
+
     static final int MOST_HEADER_BYTES = 16 << 10;
     public static final Duration REQUEST_TIME = Duration.ofSeconds(30);
     /** The name of the connector that must not be used without TLS. */
@@ -21,6 +25,7 @@ public final class HttpServer {
 
     private final Server server;
     private final Deadlines deadlines;
+    private final Crowd crowd = new Crowd(MOST_CONNECTIONS);
     private final SslContextFactory.Server ssl = new SslContextFactory.Server();
 
     /** @param requestTime after which a connection is closed that has not finished another request */
@@ -35,7 +40,7 @@ public final class HttpServer {
         if (ports.tls()) listen(ports.main(), secure(services), http()).setName(SECURE);
         else listen(ports.main(), http());
         if (ports.local() != ports.main()) listen(ports.local(), http());
-        server.setHandler(new Routes(services, deadlines));
+        server.setHandler(new Routes(services, deadlines, crowd));
         server.setErrorHandler(Routes::refuseMalformed);
         server.start();
     }
@@ -66,9 +71,10 @@ public final class HttpServer {
     private ServerConnector listen(ServerSocketChannel channel, ConnectionFactory... protocols) throws IOException {
         ServerConnector connector = new ServerConnector(server, 1, 1, protocols);
         connector.addBean(deadlines);
+        connector.addBean(crowd);
         connector.open(channel);
         server.addConnector(connector);
-        server.addBean(new NetworkConnectionLimit(MOST_CONNECTIONS, connector));
+        server.addBean(new NetworkConnectionLimit(MOST_CONNECTIONS + ARRIVING, connector));
         return connector;
     }
 

@@ -9,9 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -33,16 +31,14 @@ import org.larchmq.server.operation.Services;
 final class Routes extends Handler.Abstract {
     private static final int MOST_BODY_BYTES = 1 << 20;
     private static final int MOST_LOGIN_BYTES = 16 << 10;
-    private static final int CALLS_AT_ONCE = 32;
-    private static final int CALLS_PER_USER = 16;
-
     private final Map<String, Route> table = new LinkedHashMap<>();
-    private final Semaphore calls = new Semaphore(CALLS_AT_ONCE, true);
-    private final Map<String, Integer> callsOfUser = new ConcurrentHashMap<>();
+    private final Places calls = new Places();
+    private final Places logins = new Places();
     private final ConsoleFiles console = new ConsoleFiles();
     private final Services services;
     private final Gateway gateway;
     private final Deadlines deadlines;
+    private final Crowd crowd;
 
     private interface Action {
         Reply answer(Asked asked) throws IOException, InterruptedException;
@@ -50,10 +46,11 @@ final class Routes extends Handler.Abstract {
 
     private record Route(String method, Action action) {}
 
-    Routes(Services services, Deadlines deadlines) {
+    Routes(Services services, Deadlines deadlines, Crowd crowd) {
         this.services = services;
         this.gateway = new Gateway(services);
         this.deadlines = deadlines;
+        this.crowd = crowd;
         table.put("/health/live", new Route("GET", asked -> Health.live(services.node())));
         table.put(
                 "/health/ready",
@@ -82,6 +79,7 @@ final class Routes extends Handler.Abstract {
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws InterruptedException {
         deadlines.renew(request.getConnectionMetaData().getConnection());
+        crowd.heard(request.getConnectionMetaData().getConnection());
         Reply reply;
         try {
             reply = route(new Asked(request));
@@ -125,40 +123,30 @@ final class Routes extends Handler.Abstract {
 
     private Reply call(Operation operation, Asked asked) throws IOException, InterruptedException {
         Caller caller = services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
-        return limited(caller, asked, same -> {
-            Map<String, Object> arguments =
-                    operation.method().equals("GET") ? asked.query() : asked.body(MOST_BODY_BYTES);
-            // once more: the token may have ended while its owner held the body back
-            services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
-            return Reply.json(200, gateway.call(operation, caller, arguments));
-        });
+        admit(caller, asked);
+        Map<String, Object> arguments = operation.method().equals("GET") ? asked.query() : asked.body(MOST_BODY_BYTES);
+        // once more: the token may have ended while its owner held the body back
+        services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
+        return Reply.json(200, gateway.call(operation, caller, arguments));
     }
 
     /** Keeps one user from taking all places, and so from locking out whoever could stop that. */
-    private Reply limited(Caller caller, Asked asked, Action action) throws IOException, InterruptedException {
-        try {
-            if (callsOfUser.merge(caller.user(), 1, Integer::sum) <= CALLS_PER_USER) return limited(asked, action);
-            throw AdminError.TOO_MANY.because(
-                    caller.who() + " has " + CALLS_PER_USER + " other requests under way", "wait for their answers");
-        } finally {
-            callsOfUser.compute(caller.user(), (user, count) -> count == 1 ? null : count - 1);
-        }
+    private void admit(Caller caller, Asked asked) throws InterruptedException {
+        calls.take(asked.request(), caller.who());
+        Connection connection = asked.request().getConnectionMetaData().getConnection();
+        crowd.spare(connection, true);
+        Request.addCompletionListener(asked.request(), failure -> crowd.spare(connection, false));
     }
 
-    /** Bounds the memory that bodies and answers take. */
-    private Reply limited(Asked asked, Action action) throws IOException, InterruptedException {
-        if (!calls.tryAcquire(5, TimeUnit.SECONDS))
-            throw AdminError.TOO_MANY.because(CALLS_AT_ONCE + " other requests are under way", "try again in a moment");
-        try {
-            return action.answer(asked);
-        } finally {
-            calls.release();
-        }
+    /** Bounds the threads that wait for a password to be checked, since closing their connections does not end them. */
+    private void admitLogin(Asked asked) throws InterruptedException {
+        logins.take(asked.request(), "the address " + asked.stranger().address());
     }
 
-    private Reply logIn(Asked asked) throws IOException {
-        return Reply.json(
-                200, services.logins().logIn(asked.stranger(), asked.body(MOST_LOGIN_BYTES), asked.certificate()));
+    private Reply logIn(Asked asked) throws IOException, InterruptedException {
+        Map<String, Object> body = asked.body(MOST_LOGIN_BYTES); // first, so that slow senders hold no place
+        admitLogin(asked);
+        return Reply.json(200, services.logins().logIn(asked.stranger(), body, asked.certificate()));
     }
 
     private Reply logOut(Asked asked) {
@@ -176,16 +164,14 @@ final class Routes extends Handler.Abstract {
                     Metrics.ofBroker(reading, services.monitor().checks(reading)));
         }
         String[] basic = new String(Base64.getDecoder().decode(asked.credentials("Basic")), UTF_8).split(":", 2);
+        if (basic.length == 2) admitLogin(asked);
         Caller caller = basic.length == 2
                 ? services.logins().byPassword(asked.stranger(), basic[0], basic[1])
                 : services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
         gateway.checkMayList(caller);
-        return limited(
-                caller,
-                asked,
-                same -> Reply.of(
-                        Metrics.CONTENT_TYPE,
-                        Metrics.ofDestinations(services.node(), NamePattern.parse(pattern.toString()))));
+        admit(caller, asked);
+        return Reply.of(
+                Metrics.CONTENT_TYPE, Metrics.ofDestinations(services.node(), NamePattern.parse(pattern.toString())));
     }
 
     /** Answers what Jetty has refused before it came here. */

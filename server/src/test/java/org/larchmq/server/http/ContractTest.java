@@ -146,7 +146,7 @@ class ContractTest {
         }
         assertThat(called)
                 .containsExactlyInAnyOrderElementsOf(contract.paths())
-                .containsExactlyInAnyOrderElementsOf(new Routes(null, null).paths());
+                .containsExactlyInAnyOrderElementsOf(new Routes(null, null, null).paths());
     }
 
     private void messages() throws IOException {
