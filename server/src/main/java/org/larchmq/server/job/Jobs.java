@@ -19,6 +19,7 @@ import org.larchmq.server.monitor.AdminException;
 /** The jobs of this broker. A job that was interrupted is not resumed: a person decides whether it is still wanted. Any thread. */
 public final class Jobs implements AutoCloseable {
     static final int MOST_RUNNING = 8;
+    private static final int MOST_PER_USER = MOST_RUNNING / 2;
     static final int MOST_KEPT = 100;
     private static final long END_MILLIS = 2_000;
 
@@ -47,6 +48,14 @@ public final class Jobs implements AutoCloseable {
      * @throws AdminException TOO_MANY
      */
     public synchronized JobView start(Plan plan, String user, Consumer<JobView> whenEnded) {
+        if (running.keySet().stream()
+                        .filter(id -> known.get(id).user().equals(user))
+                        .count()
+                >= MOST_PER_USER) {
+            throw AdminError.TOO_MANY.because(
+                    "user '" + user + "' has " + MOST_PER_USER + " jobs running already",
+                    "wait for one, or end it with 'larchmq job cancel'");
+        }
         if (running.size() >= MOST_RUNNING) {
             throw AdminError.TOO_MANY.because(
                     MOST_RUNNING + " jobs are running already", "wait for one, or end it with 'larchmq job cancel'");

@@ -60,7 +60,8 @@ class JobsTest {
     void jobsThatWaitForTheirRateAreBoundedAndCanBeCancelled() {
         try (Jobs jobs = new Jobs(data)) {
             Jobs.Steps anHourEach = (from, most) -> new Step("more", 3_600, 0, 0, "");
-            for (int i = 0; i < Jobs.MOST_RUNNING; i++) start(jobs, 1, anHourEach);
+            for (int i = 0; i < Jobs.MOST_RUNNING; i++)
+                jobs.start(new Jobs.Plan("move", 1_000, 1, "first", anHourEach), "user" + i, ended -> {});
             assertThatThrownBy(() -> start(jobs, 1, anHourEach)).hasMessageContaining("running already");
             jobs.cancel(1);
             assertThat(jobs.await(1, PATIENCE_MILLIS))
@@ -78,5 +79,18 @@ class JobsTest {
         Jobs jobs = new Jobs(data);
         Files.createDirectory(data.resolve("jobs/1.json"));
         assertThat(run(jobs, (from, most) -> new Step("", 1, 0, 0, "")).state()).isEqualTo(State.DONE);
+    }
+
+    @Test
+    void oneUserCannotTakeAllPlaces() {
+        try (Jobs jobs = new Jobs(data)) {
+            Jobs.Plan anHourEach =
+                    new Jobs.Plan("move", 1, 1, "first", (from, most) -> new Step("more", 3_600, 0, 0, ""));
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < Jobs.MOST_RUNNING; i++) jobs.start(anHourEach, "eve", ended -> {});
+                    })
+                    .hasMessageContaining("user 'eve' has 4 jobs running");
+            jobs.start(anHourEach, "ann", ended -> {});
+        }
     }
 }
