@@ -127,7 +127,7 @@ final class Routes extends Handler.Abstract {
         Map<String, Object> arguments = operation.method().equals("GET") ? asked.query() : asked.body(MOST_BODY_BYTES);
         // once more: the token may have ended while its owner held the body back
         services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
-        return Reply.json(200, gateway.call(operation, caller, arguments));
+        return Reply.json(200, gateway.call(operation, caller, asked.credentials("Bearer"), arguments));
     }
 
     /** Keeps one user from taking all places, and so from locking out whoever could stop that. */

@@ -95,7 +95,7 @@ public final class BrokerBean implements BrokerMXBean {
             throw new IllegalArgumentException(
                     "JMX shows only what a viewer may see; call '" + name + "' over HTTP or with the command line");
         }
-        return Json.text(plainly(() -> gateway.call(operation, JMX, Json.readObject(arguments.getBytes(UTF_8)))));
+        return Json.text(plainly(() -> gateway.call(operation, JMX, "", Json.readObject(arguments.getBytes(UTF_8)))));
     }
 
     private Monitor.Overview overview() {

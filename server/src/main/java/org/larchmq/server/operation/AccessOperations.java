@@ -82,9 +82,7 @@ public final class AccessOperations {
                         .by(ConsoleRole.VIEWER)
                         .answers(
                                 Logins.Token.class,
-                                call -> call.services()
-                                        .logins()
-                                        .ticket(call.caller().user())),
+                                call -> call.services().logins().ticket(call.caller(), call.token())),
                 reading("user list", "List users.")
                         .by(ADMIN)
                         .paged()
@@ -213,6 +211,7 @@ public final class AccessOperations {
             if (!(cause instanceof IllegalStateException)) throw AdminException.of(cause);
             throw AdminError.CONFLICT.because(cause.getMessage(), "remove the cause, and try again");
         }));
+        call.services().logins().forgetEnded();
         return Outcome.of(summary);
     }
 

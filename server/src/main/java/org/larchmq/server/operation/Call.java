@@ -22,8 +22,12 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 
-/** One call of an operation, whose arguments were checked and whose caller may make it. */
-record Call(Operation operation, Caller caller, Map<String, Object> arguments, Services services) {
+/**
+ * One call of an operation, whose arguments were checked and whose caller may make it.
+ *
+ * @param token with which the caller has proved to this broker who it is; empty over JMX and from a follower
+ */
+record Call(Operation operation, Caller caller, String token, Map<String, Object> arguments, Services services) {
     /** A job that ends so soon is reported as ended. */
     private static final long SHORT_JOB_MILLIS = 200;
 
@@ -125,5 +129,11 @@ record Call(Operation operation, Caller caller, Map<String, Object> arguments, S
                 .map(first -> get(first).toString())
                 .orElse("");
         services.access().audit().record(new AuditEvent(caller, operation.action(), target, count, result, detail));
+    }
+
+    /** Leaves out the token, and the arguments, among which may be a password. */
+    @Override
+    public String toString() {
+        return "'" + operation.name() + "' by " + caller.who();
     }
 }

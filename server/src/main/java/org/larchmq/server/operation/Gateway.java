@@ -27,12 +27,13 @@ public final class Gateway {
     /**
      * Calls an operation for somebody who has logged in.
      *
+     * @param token of the caller; empty when there is none
      * @param arguments values of JSON, or texts
      * @throws AdminException whatever goes wrong
      */
-    public Object call(Operation operation, Caller caller, Map<String, Object> arguments) {
+    public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
         boolean isForLeader = !operation.isLocal() && services.node().phase() == Node.Phase.FOLLOWING;
-        return call(new Call(operation, caller, arguments, services), isForLeader);
+        return call(new Call(operation, caller, token, arguments, services), isForLeader);
     }
 
     /** Without a leader the operation runs here, and says what this broker knows or why it cannot. */
@@ -65,7 +66,7 @@ public final class Gateway {
 
     /** @throws AdminException FORBIDDEN unless the caller may see the names and figures of all destinations */
     public void checkMayList(Caller caller) {
-        authorize(new Call(Operations.named("destination list"), caller, Map.of(), services));
+        authorize(new Call(Operations.named("destination list"), caller, "", Map.of(), services));
     }
 
     /** A temporary destination belongs to its connection, whatever pattern its name happens to match. */

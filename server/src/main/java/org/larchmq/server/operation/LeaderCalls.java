@@ -43,7 +43,7 @@ public final class LeaderCalls {
                 throw AdminError.BAD_REQUEST.because(
                         "'" + operation.name() + "' concerns one broker", "ask that broker itself");
             Object result = new Gateway(services)
-                    .call(new Call(operation, caller, Json.object(call.get("arguments")), services), false);
+                    .call(new Call(operation, caller, "", Json.object(call.get("arguments")), services), false);
             byte[] answer = Json.text(Map.of("result", result)).getBytes(UTF_8);
             if (answer.length <= Relay.MOST_BYTES) return answer;
             throw AdminError.TOO_LARGE.because(

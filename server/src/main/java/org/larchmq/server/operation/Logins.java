@@ -7,7 +7,6 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +45,19 @@ public final class Logins {
     /** By the hash of the token, so that the time of a lookup says nothing about it. Guarded by this. */
     private final Map<String, Grantee> issued = new LinkedHashMap<>();
 
-    /** When each user last showed a password or a certificate. Guarded by this. */
-    private final Map<String, Long> provedAtNanos = new HashMap<>();
-
     private final WrongPasswords wrongPasswords = new WrongPasswords();
 
     public record Token(String token, long validSeconds) {}
 
-    /** @param verifier of the user's password at the login; a token ends when it changes */
-    private record Grantee(String user, Optional<String> verifier, long endNanos, boolean isTicket) {}
+    /**
+     * One proof of who somebody is. Tickets, and the tokens for them, share the login of the token that asked for them, so that a
+     * stolen token can neither be renewed nor outlive a logout. Compared by identity.
+     *
+     * @param verifier of the user's password at the login, which ends when that changes
+     */
+    private record Login(String user, Optional<String> verifier, long endNanos) {}
+
+    private record Grantee(Login login, long endNanos, boolean isTicket) {}
 
     /** @param ownerSecret the token of whoever can read the data directory */
     Logins(Authenticator authenticator, String ownerSecret, LongSupplier nanoTime) {
@@ -71,24 +74,25 @@ public final class Logins {
      */
     public Token logIn(Caller from, Map<String, Object> request, Optional<X509Certificate> certificate) {
         String user = USER.in(request);
-        Optional<String> verifier = verifierOf(user); // first, so that a change during the check voids the token
-        if (user.isEmpty()) {
-            user = TICKET.in(request).isEmpty() ? certified(from, certificate) : redeem(from, TICKET.in(request));
-            verifier = verifierOf(user);
-        } else {
+        Login login;
+        if (!user.isEmpty()) {
+            login = loginOf(user); // first, so that a change during the check voids the token
             byPassword(from, user, PASSWORD.in(request));
+        } else if (TICKET.in(request).isEmpty()) {
+            login = loginOf(certified(from, certificate));
+        } else {
+            return redeem(from, TICKET.in(request));
         }
-        authenticator.access().audit().record(AuditEvent.ok(as(user, from), AuditEvent.LOGIN, "", ""));
-        boolean isByTicket = USER.in(request).isEmpty() && !TICKET.in(request).isEmpty();
-        return issue(user, verifier, lifeOfToken(user, isByTicket), false);
+        return accepted(from, login);
     }
 
-    /** A ticket does not prolong a login, or a stolen token could be renewed for ever. */
-    private synchronized Duration lifeOfToken(String user, boolean isByTicket) {
-        long now = nanoTime.getAsLong();
-        provedAtNanos.values().removeIf(at -> now - at > 2 * TOKEN_LIFE.toNanos());
-        if (!isByTicket) provedAtNanos.put(user, now);
-        return TOKEN_LIFE.minusNanos(now - provedAtNanos.getOrDefault(user, now));
+    private Token accepted(Caller from, Login login) {
+        authenticator.access().audit().record(AuditEvent.ok(as(login.user, from), AuditEvent.LOGIN, "", ""));
+        return issue(new Grantee(login, login.endNanos, false));
+    }
+
+    private Login loginOf(String user) {
+        return new Login(user, verifierOf(user), nanoTime.getAsLong() + TOKEN_LIFE.toNanos());
     }
 
     /** Checks a password, without making a token. */
@@ -115,13 +119,14 @@ public final class Logins {
     }
 
     /** @throws AdminException UNAUTHENTICATED */
-    public synchronized Caller byToken(Caller from, String token) {
-        if (!token.isEmpty() && MessageDigest.isEqual(ownerSecret, token.getBytes(UTF_8))) {
-            provedAtNanos.put(Caller.OWNER, nanoTime.getAsLong());
-            return as(Caller.OWNER, from);
-        }
+    public Caller byToken(Caller from, String token) {
+        return as(find(from, token).user, from);
+    }
+
+    private synchronized Login find(Caller from, String token) {
+        if (!token.isEmpty() && MessageDigest.isEqual(ownerSecret, token.getBytes(UTF_8))) return loginOf(Caller.OWNER);
         Grantee grantee = issued.get(hash(token));
-        if (isValid(grantee) && !grantee.isTicket) return as(grantee.user, from);
+        if (isValid(grantee) && !grantee.isTicket) return grantee.login;
         throw refused(
                 from,
                 AdminError.UNAUTHENTICATED.because(
@@ -131,17 +136,27 @@ public final class Logins {
                         "log in with POST /api/v1/login, and send 'Authorization: Bearer TOKEN'"));
     }
 
+    /** Ends a token, and all others of its login. */
     public synchronized void logOut(String token) {
-        issued.remove(hash(token));
+        Grantee ending = issued.get(hash(token));
+        if (ending != null) issued.values().removeIf(each -> each.login == ending.login);
     }
 
-    Token ticket(String user) {
-        return issue(user, verifierOf(user), TICKET_LIFE, true);
+    /** Forgets the tokens that have ended, so that they do not come back when a removed user is added again. */
+    public synchronized void forgetEnded() {
+        issued.values().removeIf(grantee -> !isValid(grantee));
     }
 
-    private synchronized String redeem(Caller from, String ticket) {
+    /** Makes a ticket for the login of a token. @throws AdminException UNAUTHENTICATED */
+    synchronized Token ticket(Caller from, String token) {
+        Login login = find(from, token);
+        long now = nanoTime.getAsLong();
+        return issue(new Grantee(login, now + Math.min(TICKET_LIFE.toNanos(), login.endNanos - now), true));
+    }
+
+    private synchronized Token redeem(Caller from, String ticket) {
         Grantee grantee = issued.remove(hash(ticket));
-        if (isValid(grantee) && grantee.isTicket) return grantee.user;
+        if (isValid(grantee) && grantee.isTicket) return accepted(from, grantee.login);
         throw refused(
                 from,
                 AdminError.UNAUTHENTICATED.because(
@@ -162,16 +177,16 @@ public final class Logins {
     private boolean isValid(Grantee grantee) {
         return grantee != null
                 && nanoTime.getAsLong() - grantee.endNanos < 0
-                && grantee.verifier.equals(verifierOf(grantee.user));
+                && grantee.login.verifier.equals(verifierOf(grantee.login.user));
     }
 
     private Optional<String> verifierOf(String user) {
         return authenticator.access().rules().findUser(user).map(User::verifier);
     }
 
-    private synchronized Token issue(String user, Optional<String> verifier, Duration life, boolean isTicket) {
+    private synchronized Token issue(Grantee grantee) {
         List<String> own = issued.keySet().stream()
-                .filter(key -> issued.get(key).user.equals(user))
+                .filter(key -> issued.get(key).login.user.equals(grantee.login.user))
                 .toList();
         if (own.size() >= MOST_PER_USER) issued.remove(own.get(0));
         byte[] secret = new byte[32];
@@ -179,8 +194,8 @@ public final class Logins {
         String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
         if (issued.size() >= MOST_REMEMBERED)
             issued.remove(issued.keySet().iterator().next());
-        issued.put(hash(token), new Grantee(user, verifier, nanoTime.getAsLong() + life.toNanos(), isTicket));
-        return new Token(token, life.toSeconds());
+        issued.put(hash(token), grantee);
+        return new Token(token, Math.round((grantee.endNanos - nanoTime.getAsLong()) / 1e9));
     }
 
     private AdminException refused(Caller caller, AdminException why) {

@@ -134,6 +134,7 @@ public final class Administration implements AutoCloseable {
             do {
                 Optional<Tls> tls = services.monitor().readCertificate();
                 if (http != null && tls.isPresent()) http.use(tls.get());
+                services.logins().forgetEnded(); // users also change in the file, and on other brokers
                 sample(services);
             } while (!closed.await(History.SAMPLE_SECONDS, TimeUnit.SECONDS));
         } catch (Exception | LinkageError e) {

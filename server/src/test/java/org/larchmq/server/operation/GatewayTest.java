@@ -1,5 +1,6 @@
 package org.larchmq.server.operation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.User;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Shop;
 import org.larchmq.server.jmx.BrokerMXBean;
@@ -175,5 +178,31 @@ class GatewayTest {
         for (String other : List.of("destination purge", "message browse", "console", "audit")) {
             assertThatThrownBy(() -> bean.query(other, "{}")).hasMessageContaining("only what a viewer may see");
         }
+    }
+
+    private AdminClient byTicketOf(AdminClient client) throws IOException {
+        String login =
+                Json.text(Map.of("ticket", client.call("console", Map.of()).get("token")));
+        String answer = broker.http("POST", "/api/v1/login", "", login).body();
+        return broker.client((String) Json.readObject(answer.getBytes(UTF_8)).get("token"));
+    }
+
+    @Test
+    void aLogoutEndsTheTokensThatWereMadeFromTheLogin() throws IOException {
+        AdminClient ann = broker.addUser("ann", "viewer");
+        AdminClient thief = byTicketOf(byTicketOf(ann));
+        thief.call("whoami", Map.of());
+        broker.http("POST", "/api/v1/logout", "Bearer " + ann.token(), "");
+        assertThatThrownBy(() -> thief.call("whoami", Map.of())).hasMessageContaining("expired");
+    }
+
+    @Test
+    void aTokenDoesNotComeBackWithItsUser() throws IOException {
+        AdminClient ann = broker.addUser("ann", "viewer");
+        Access access = broker.administration.node().settings().authenticator().access();
+        User before = access.rules().user("ann"); // users with certificates are all alike in this way
+        broker.call("user remove", "user", "ann");
+        access.change(rules -> rules.withUser("ann", none -> before)).join();
+        assertThatThrownBy(() -> ann.call("whoami", Map.of())).hasMessageContaining("expired");
     }
 }

@@ -39,8 +39,9 @@ class LoginsTest {
 
     @Test
     void aTicketIsGoodOnceForAMinuteAndIsNoToken() {
-        String ticket = logins.ticket("ann").token();
-        String late = logins.ticket("ann").token();
+        String token = logIn(HERE, "user", "ann", "password", "right");
+        String ticket = logins.ticket(HERE, token).token();
+        String late = logins.ticket(HERE, token).token();
         assertThatThrownBy(() -> logins.byToken(HERE, ticket)).isInstanceOf(AdminException.class);
         assertThat(logins.byToken(HERE, logIn(HERE, "ticket", ticket)).user()).isEqualTo("ann");
         assertThatThrownBy(() -> logIn(HERE, "ticket", ticket)).hasMessageContaining("used before");
@@ -76,10 +77,11 @@ class LoginsTest {
     }
 
     @Test
-    void ticketsDoNotProlongALogin() {
-        logIn(HERE, "user", "ann", "password", "right");
+    void ticketsDoNotProlongALoginEvenWhenItsUserLogsInAgain() {
+        String stolen = logIn(HERE, "user", "ann", "password", "right");
         nanos.set(TimeUnit.HOURS.toNanos(11));
-        String renewed = logIn(HERE, "ticket", logins.ticket("ann").token());
+        logIn(HERE, "user", "ann", "password", "right");
+        String renewed = logIn(HERE, "ticket", logins.ticket(HERE, stolen).token());
         nanos.set(TimeUnit.HOURS.toNanos(12));
         assertThatThrownBy(() -> logins.byToken(HERE, renewed)).hasMessageContaining("expired");
     }
