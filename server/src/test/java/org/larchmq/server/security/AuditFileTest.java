@@ -73,4 +73,12 @@ class AuditFileTest {
         audit.flush();
         assertThat(Files.readString(file)).contains("audit.omitted", "\"count\":1");
     }
+
+    @Test
+    void aViewerCannotPushAChangeOutWithTickets() {
+        audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
+        for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "console", "", ""));
+        audit.flush();
+        assertThat(audit.newest("user.remove", 0, 1)).hasSize(1);
+    }
 }
