@@ -165,6 +165,11 @@ public final class Broker implements AutoCloseable {
         }
     }
 
+    /** Checks, as a start does, that settings protect the broker from other machines. @throws BrokerStartException if not */
+    public static void checkProtection(BrokerSettings settings) throws BrokerStartException {
+        ClientPorts.check(settings);
+    }
+
     private void open(StartListener starting) throws Exception {
         ClientPorts.check(settings); // before anything is made
         flushThread = thread("larchmq-flush");

@@ -43,7 +43,7 @@ final class ConfigCommand implements Callable<Integer> {
         configuration.admin();
 
         for (Value value : configuration.values()) {
-            out.printf("%-33s %-12s %s%n", value.key().name(), value.text(), value.origin());
+            out.printf("%-33s %-12s %s%n", value.key().name(), value.shown(), value.origin());
         }
         for (Rule rule : configuration.rules()) {
             out.printf("%-33s %-12s %s%n", rule.pattern() + " " + rule.setting(), rule.text(), rule.origin());

@@ -91,7 +91,7 @@ final class StartReport {
     private static String text(Configuration configuration, Predicate<Configuration.Value> which) {
         return configuration.values().stream()
                 .filter(which)
-                .map(value -> value.key().name() + "=" + value.text())
+                .map(value -> value.key().name() + "=" + value.shown())
                 .collect(Collectors.joining(", "));
     }
 }

@@ -47,7 +47,12 @@ public final class Configuration {
      *
      * @param text as it was given
      */
-    public record Value(SettingKey key, String text, Origin origin) {}
+    public record Value(SettingKey key, String text, Origin origin) {
+        /** Returns the text for logs and lists. A JDBC URL is cut after its driver, since each has a password in another place. */
+        public String shown() {
+            return text.replaceFirst("(?s)^(jdbc:\\w*:?).*", "$1...");
+        }
+    }
 
     /**
      * A setting given on the command line.

@@ -5,23 +5,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.larchmq.broker.Broker;
+import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.session.Views.SettingView;
+import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.Monitor;
+import org.larchmq.server.security.Security;
+import org.larchmq.server.security.SecuritySettings;
+import org.larchmq.server.security.UsersFile;
+import org.larchmq.server.security.UsersFileException;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.TlsException;
 
 /** The configuration that the broker runs with. It reads larchmq.yaml again on request, and never writes it. Any thread. */
 public final class LiveSettings {
-    private static final String APPLIED_SECTION = "checks.";
+    private static final String CHECKS = "checks.";
+    private static final String ANONYMOUS = "security.anonymous";
+    private static final String MECHANISMS = "security.mechanisms";
 
     private final Supplier<Configuration> reread;
     private final BrokerSettings broker;
     private final Monitor monitor;
-    private final Map<String, SettingView> inForce;
+    private final Map<String, Setting> inForce;
+
+    /** @param text as it was given; the view may hide part of it */
+    private record Setting(String text, SettingView view) {}
+
+    /** Stands for the logins of a configuration that is only checked. */
+    private record Planned(boolean letsAnyoneIn) implements Authenticator {
+        @Override
+        public CompletionStage<Boolean> authenticate(String user, String password) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
 
     LiveSettings(Configuration atStart, Supplier<Configuration> reread, BrokerSettings broker, Monitor monitor) {
         this.reread = reread;
@@ -30,57 +54,89 @@ public final class LiveSettings {
         this.inForce = byName(atStart);
     }
 
-    private static Map<String, SettingView> byName(Configuration configuration) {
-        Map<String, SettingView> all = new LinkedHashMap<>();
-        Stream.concat(
-                        configuration.values().stream()
-                                .map(value -> new SettingView(
-                                        value.key().name(),
-                                        value.text(),
-                                        value.origin().text())),
-                        configuration.rules().stream()
-                                .map(rule -> new SettingView(
-                                        rule.pattern() + " " + rule.setting(),
-                                        rule.text(),
-                                        rule.origin().text())))
-                .forEach(setting -> all.put(setting.name(), setting));
+    private static Map<String, Setting> byName(Configuration configuration) {
+        Map<String, Setting> all = new LinkedHashMap<>();
+        for (Configuration.Value value : configuration.values()) {
+            String name = value.key().name();
+            all.put(
+                    name,
+                    new Setting(
+                            value.text(),
+                            new SettingView(name, value.shown(), value.origin().text())));
+        }
+        for (Configuration.Rule rule : configuration.rules()) {
+            String name = rule.pattern() + " " + rule.setting();
+            all.put(
+                    name,
+                    new Setting(
+                            rule.text(),
+                            new SettingView(name, rule.text(), rule.origin().text())));
+        }
         return all;
     }
 
     synchronized List<SettingView> inForce() {
-        return List.copyOf(inForce.values());
+        return inForce.values().stream().map(Setting::view).toList();
     }
 
     synchronized Outcome reload() {
         Configuration now = checked();
-        monitor.thresholds(now.admin().checks());
-        Map<String, SettingView> wanted = byName(now);
+        Map<String, Setting> wanted = byName(now);
         Set<String> changed = new TreeSet<>(wanted.keySet());
         changed.addAll(inForce.keySet());
         changed.removeIf(name -> inForce.containsKey(name)
                 && wanted.containsKey(name)
-                && inForce.get(name).value().equals(wanted.get(name).value()));
+                && inForce.get(name).text.equals(wanted.get(name).text));
         if (changed.isEmpty()) return Outcome.of("The configuration is valid, and nothing has changed");
-        List<String> applied = changed.stream()
-                .filter(name -> name.startsWith(APPLIED_SECTION))
-                .toList();
+        apply(now);
+        List<String> applied = changed.stream().filter(this::isLive).toList();
         applied.forEach(name -> inForce.put(name, wanted.get(name)));
         applied.forEach(changed::remove);
         return Outcome.of("The configuration is valid"
                 + (applied.isEmpty() ? "" : ". In force now: " + String.join(", ", applied))
-                + (changed.isEmpty() ? "" : ". A restart is needed for: " + String.join(", ", changed)));
+                + (changed.isEmpty() ? "" : ". A restart is needed for: " + String.join(", ", changed))
+                + (changed.stream().anyMatch(LiveSettings::isOfDestinations)
+                        ? ". 'larchmq destination set' changes the settings of destinations without one"
+                        : ""));
     }
 
+    private void apply(Configuration now) {
+        monitor.thresholds(now.admin().checks());
+        if (!(broker.authenticator() instanceof Security security)) return;
+        SecuritySettings logins = now.security(broker.dataDirectory());
+        security.changeLogins(
+                isLive(ANONYMOUS) ? logins.allowsAnonymous() : security.letsAnyoneIn(), logins.mechanisms());
+    }
+
+    /** Where other machines may connect, the start has decided whom to trust by security.anonymous, and that must stay true. */
+    private boolean isLive(String name) {
+        if (name.equals(ANONYMOUS))
+            return broker.network().isLoopback() && !broker.tls().insecure();
+        return name.equals(MECHANISMS) || name.startsWith(CHECKS);
+    }
+
+    private static boolean isOfDestinations(String name) {
+        String setting = name.substring(name.lastIndexOf(' ') + 1);
+        return DestinationSettings.all().stream().anyMatch(each -> each.name().equals(setting));
+    }
+
+    /** Reads the configuration, and checks what a start would check before it opens a port. */
     private Configuration checked() {
         try {
             Configuration now = reread.get();
-            now.brokerSettings(broker.dataDirectory(), broker.authenticator());
+            BrokerSettings planned = now.brokerSettings(broker.dataDirectory(), new Planned(now.anonymousAllowed()));
             now.cluster(false);
-            now.security(broker.dataDirectory());
             now.admin();
+            Broker.checkProtection(planned);
+            if (planned.tls().isOn()) new CurrentTls(planned.tls().files()).read();
+            new UsersFile(now.usersFile(broker.dataDirectory())); // reads it
             return now;
-        } catch (ConfigException e) {
-            throw AdminError.CONFLICT.because(e.getMessage(), "correct the file and reload again; nothing was changed");
+        } catch (ConfigException | BrokerStartException | TlsException | UsersFileException e) {
+            String[] parts = e.getMessage().split("\\. Remedy: ", 2);
+            throw AdminError.CONFLICT.because(
+                    parts[0],
+                    (parts.length == 2 ? parts[1] + ". Then" : "correct the file and")
+                            + " reload again; nothing was changed");
         }
     }
 }

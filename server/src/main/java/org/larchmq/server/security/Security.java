@@ -26,13 +26,13 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final int REFRESH_MILLIS = 250;
 
-    private final SecuritySettings settings;
     private final LocalSecret localSecret;
     private final UsersFile file;
     private final AuditFile audit;
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
     private final ScheduledExecutorService watch =
             new ScheduledThreadPoolExecutor(1, PasswordChecks.daemons("larchmq-users-file"));
+    private volatile SecuritySettings settings;
     private volatile RuleStore store; // null in a cluster until its log is open
     private ScramVerifier nobody; // guarded by this
 
@@ -66,6 +66,13 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     }
 
     // ---- logins
+
+    /** Changes who may log in and how. Connections that are open stay so. */
+    public void changeLogins(boolean allowsAnonymous, Set<Mechanism> mechanisms) {
+        SecuritySettings old = settings;
+        settings = new SecuritySettings(
+                allowsAnonymous, mechanisms, old.userFromSubject(), old.usersFile(), old.auditFile(), old.auditBytes());
+    }
 
     @Override
     public CompletionStage<Boolean> authenticate(String user, String password) {
