@@ -48,7 +48,8 @@ public final class NamePattern {
 
     private void checkWord(int index) {
         String word = words[index];
-        if (word.equals(">")) throw wrong("has '>'; in a permission, write '#' for the rest of a name");
+        if (word.endsWith(">"))
+            throw wrong("has '>'; in a permission or for metrics, write '#' for the rest of a name");
         if (word.contains(REST) && (word.length() > 1 || index < words.length - 1)) {
             throw wrong("has '#' in the wrong place; make it the whole last word, as in orders.#");
         }

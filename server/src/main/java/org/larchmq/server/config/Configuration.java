@@ -331,6 +331,7 @@ public final class Configuration {
         for (Rule rule : contents.rules()) {
             try {
                 DestinationRules.parse(Map.of(rule.pattern(), Map.of(rule.setting(), rule.text())));
+                SettingPatterns.check(rule.pattern());
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(rule.origin() + ": " + e.getMessage());
             }

@@ -12,6 +12,7 @@ import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.message.Names;
+import org.larchmq.server.config.SettingPatterns;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 
@@ -117,7 +118,8 @@ public final class DestinationOperations {
     }
 
     private static Outcome set(Call call) {
-        call.change(changes -> changes.set(call.get(PATTERN).toString(), call.get(SETTING), call.get(VALUE)));
+        String pattern = SettingPatterns.check(call.get(PATTERN).toString());
+        call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));
         return Outcome.of("Set " + call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE));
     }
 
