@@ -22,6 +22,9 @@ final class Commands {
             "history",
             "destination",
             "message",
+            "queue",
+            "topic",
+            "dead",
             "job",
             "subscription",
             "consumer",
@@ -78,6 +81,9 @@ final class Commands {
             case "start" -> Optional.of(new StartCommand());
             case "stop" -> Optional.of(new StopCommand());
             case "top" -> Optional.of(new TopCommand());
+            case "queue" -> Optional.of(ShortCommands.queue());
+            case "topic" -> Optional.of(ShortCommands.topic());
+            case "dead" -> Optional.of(ShortCommands.dead());
             case "cluster" -> Optional.of(cluster());
             case "send" -> Optional.of(new ClientCommands.Send());
             case "receive" -> Optional.of(new ClientCommands.Receive());

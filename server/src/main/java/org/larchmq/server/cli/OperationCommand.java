@@ -21,6 +21,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** The command of one operation: its required parameters are words in their order, the others are options. */
 final class OperationCommand implements Callable<Integer> {
     private final Operation operation;
+    private final Map<String, Object> fixed;
     private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
     private final BrokerTarget target = new BrokerTarget();
     private final Output output = new Output();
@@ -42,16 +43,22 @@ final class OperationCommand implements Callable<Integer> {
     }
 
     static CommandLine of(Operation operation) {
-        return new CommandLine(new OperationCommand(operation).spec);
+        return of(operation, Map.of());
     }
 
-    private OperationCommand(Operation operation) {
+    /** @param fixed arguments that the name of the command stands for */
+    static CommandLine of(Operation operation, Map<String, Object> fixed) {
+        return new CommandLine(new OperationCommand(operation, fixed).spec);
+    }
+
+    private OperationCommand(Operation operation, Map<String, Object> fixed) {
         this.operation = operation;
+        this.fixed = fixed;
         spec.usageMessage()
                 .description(operation.summary(), "With a context, this needs " + operation.rights() + ".")
                 .sortOptions(false)
                 .abbreviateSynopsis(true);
-        operation.parameters().forEach(this::add);
+        for (Parameter<?> each : operation.parameters()) if (!fixed.containsKey(each.name())) add(each);
         if (operation.effect() == Operation.Effect.DESTROYS)
             spec.addOption(
                     OptionSpec.builder("-y", "--yes").description("Do not ask.").build());
@@ -109,7 +116,7 @@ final class OperationCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Map<String, Object> arguments = new LinkedHashMap<>();
+        Map<String, Object> arguments = new LinkedHashMap<>(fixed);
         parameters.forEach((name, argument) -> arguments.compute(name, (same, none) -> argument.getValue()));
         try {
             return run(new Exchange(target.client(), spec.commandLine(), output), arguments);

@@ -182,4 +182,18 @@ class OperationCommandTest {
         }
         Golden.assertPart("../docs/administration.md", table.toString());
     }
+
+    @Test
+    void queueTopicAndDeadAreShortForTheirOperations() throws Exception {
+        shop.subscribe("prices", "eu");
+        shop.giveUp("failing", 1, "no stock");
+        assertThat(ok("queue", "list")).contains("orders").doesNotContain("prices");
+        assertThat(ok("topic", "list")).contains("prices").doesNotContain("orders");
+        assertThat(ok("queue", "stat", "orders")).contains("unsettled: 3");
+        assertThat(ok("queue", "peek", "orders")).contains("4L0");
+        assertThat(ok("queue", "move", "orders", "failing", "--dry-run")).contains("Would move 3");
+        assertThat(ok("queue", "purge", "orders", "--yes")).contains("3 messages");
+        assertThat(ok("dead", "list")).contains("no stock");
+        assertThat(ok("dead", "redrive", "DLQ", "--yes")).contains("1 message");
+    }
 }
