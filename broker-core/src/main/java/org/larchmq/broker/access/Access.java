@@ -17,4 +17,9 @@ public interface Access extends RuleStore {
     }
 
     Audit audit();
+
+    /** Returns where sessions are counted. Rules that limit sessions need the same object each time. */
+    default SendingSessions sendingSessions() {
+        return new SendingSessions();
+    }
 }

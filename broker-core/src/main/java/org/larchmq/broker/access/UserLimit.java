@@ -5,6 +5,8 @@ import org.larchmq.message.Units;
 /** What can be limited for all connections of a user together. */
 public enum UserLimit {
     CONNECTIONS("connections"),
+    /** Sessions that have sent a message and are not closed; the broker knows nothing of others. */
+    SESSIONS("sessions"),
     /** Consumers and browsers. */
     CONSUMERS("consumers"),
     /** Destinations that the user has created and that still exist, temporary ones included. */
@@ -21,8 +23,9 @@ public enum UserLimit {
     /** @throws IllegalArgumentException when no limit has the name */
     public static UserLimit parse(String name) {
         for (UserLimit limit : values()) if (limit.text.equals(name)) return limit;
-        throw new IllegalArgumentException("'" + name
-                + "' is not a limit; use connections, consumers, destinations, messagesPerSecond or bytesPerSecond");
+        throw new IllegalArgumentException(
+                "'" + name
+                        + "' is not a limit; use connections, sessions, consumers, destinations, messagesPerSecond or bytesPerSecond");
     }
 
     /** Reads a value of this limit; 0 for {@code none}. @throws IllegalArgumentException says what is expected */

@@ -7,6 +7,7 @@ import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
@@ -19,6 +20,7 @@ import org.larchmq.message.ProtocolException;
 public final class Guard {
     final Foundation shard;
     final Backlogs backlogs;
+    final SendingSessions sendingSessions;
     private final Access access;
     private final Map<String, Account> accounts = new HashMap<>();
 
@@ -26,6 +28,8 @@ public final class Guard {
         this.shard = shard;
         this.access = access;
         this.backlogs = backlogs;
+        sendingSessions = access.sendingSessions();
+        sendingSessions.clear();
     }
 
     public Access access() {

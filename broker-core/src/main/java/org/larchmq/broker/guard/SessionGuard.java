@@ -51,6 +51,7 @@ public final class SessionGuard {
     /** Counts the session out. Call once. */
     public void ended() {
         count(UserLimit.CONNECTIONS, -1);
+        room.sendingSessions.ended(client.caller());
         room.left(client.user(), account);
     }
 
@@ -86,12 +87,16 @@ public final class SessionGuard {
         if (most == 0) return;
         long used = account.used(limit) + (limit == UserLimit.DESTINATIONS ? createdDestinations() : 0);
         if (used < most) return;
-        String remedy = limit == UserLimit.DESTINATIONS ? "delete" : "close";
-        Answer.Refused refused = overLimit(
-                limit.toString(),
-                client.caller().who() + " is at the limit " + limit + "=" + most + "; " + remedy + " some, or "
-                        + RAISE);
+        Answer.Refused refused = atLimit(limit);
         throw new ProtocolException(refused.code(), refused.why());
+    }
+
+    private Answer.Refused atLimit(UserLimit limit) {
+        String remedy = limit == UserLimit.DESTINATIONS ? "delete" : "close";
+        return overLimit(
+                limit.toString(),
+                client.caller().who() + " is at the limit " + limit + "=" + account.limit(limit) + "; " + remedy
+                        + " some, or " + RAISE);
     }
 
     /** Counts things that end with the session. */
@@ -185,6 +190,7 @@ public final class SessionGuard {
         private long settingsSeen;
         private boolean isAllowed;
         private Backlog backlog; // null without limits
+        private long mostSessions; // 0 without a limit
         private boolean isFree;
 
         private SendPermit(Destination destination, boolean isOwn) {
@@ -207,7 +213,8 @@ public final class SessionGuard {
             settingsSeen = settings.changes();
             isAllowed = isOwn || allows(Permission.SEND, destination.kind(), destination.name());
             backlog = room.backlogs.of(destination);
-            isFree = isAllowed && backlog == null && !account.hasRate();
+            mostSessions = account.limit(UserLimit.SESSIONS);
+            isFree = isAllowed && backlog == null && !account.hasRate() && mostSessions == 0;
         }
 
         private Answer.Refused check(MessageRef message) {
@@ -216,6 +223,8 @@ public final class SessionGuard {
             } catch (ProtocolException e) {
                 return new Answer.Refused(e.code(), e.getMessage());
             }
+            if (mostSessions > 0 && !room.sendingSessions.admits(client.caller(), message.producerId(), mostSessions))
+                return atLimit(UserLimit.SESSIONS);
             Answer.Refused tooFast =
                     message.isLarge() ? null : whyTooFast(); // a large one was asked about when it began
             if (tooFast != null) return tooFast;

@@ -1,6 +1,7 @@
 package org.larchmq.protocol.larch;
 
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Login;
@@ -76,7 +77,10 @@ final class Handshake {
         BrokerSession session = door.open(login, link);
         session.client().product(hello.product());
         int compressions = endpoint.settings().compression();
-        connection.shardSide().open(link, new LarchSession(session, identity, compressions), door);
+        LarchSession opened = new LarchSession(session, identity, compressions);
+        SendingSessions sending = endpoint.logins().authenticator().access().sendingSessions();
+        opened.producers().onClose(id -> sending.closed(login.caller(), id));
+        connection.shardSide().open(link, opened, door);
         connection.welcome(new Frames.Welcome(
                 Protocol.VERSION,
                 endpoint.about().brokerId(),

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.wire.ClientIdentity;
@@ -15,6 +16,7 @@ final class Producers {
     private final ClientIdentity identity;
     private final Map<Integer, Long> idByIndex = new HashMap<>(4);
     private final Set<Long> ids = new HashSet<>(4);
+    private LongConsumer onClose = id -> {};
     private long lastChecked; // 0: none
 
     Producers(ClientIdentity identity) {
@@ -37,11 +39,18 @@ final class Producers {
         ids.add(id);
     }
 
+    /** Names who is told the id of each producer that the client closes. */
+    void onClose(LongConsumer listener) {
+        onClose = listener;
+    }
+
     /** The client sends as this producer no more. */
     void close(int index) {
         Long id = idByIndex.remove(index);
-        if (id != null) ids.remove(id);
         lastChecked = 0;
+        if (id == null) return;
+        ids.remove(id);
+        onClose.accept(id);
     }
 
     /** @throws ProtocolException PROTOCOL when the client has not declared the producer on this connection */

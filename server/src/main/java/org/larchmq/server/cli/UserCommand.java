@@ -51,7 +51,7 @@ final class UserCommand extends GroupCommand {
                 names = "--limit",
                 paramLabel = "NAME=VALUE",
                 description =
-                        "connections, consumers, destinations, messagesPerSecond or bytesPerSecond; none removes it.")
+                        "connections, sessions, consumers, destinations, messagesPerSecond or bytesPerSecond; none removes it.")
         private Map<String, String> limits = new LinkedHashMap<>();
 
         /** Null when they are to stay as they are. */

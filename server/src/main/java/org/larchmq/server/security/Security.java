@@ -15,6 +15,7 @@ import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.access.RuleStore;
+import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.scram.ScramVerifier;
@@ -29,6 +30,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     private final LocalSecret localSecret;
     private final UsersFile file;
     private final AuditFile audit;
+    private final SendingSessions sendingSessions = new SendingSessions();
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
     private final ScheduledExecutorService watch =
             new ScheduledThreadPoolExecutor(1, PasswordChecks.daemons("larchmq-users-file"));
@@ -151,6 +153,11 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     @Override
     public Audit audit() {
         return audit;
+    }
+
+    @Override
+    public SendingSessions sendingSessions() {
+        return sendingSessions;
     }
 
     @Override
