@@ -13,7 +13,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "Run 'larchmq check {{ $labels.check }}' for the finding and the remedy."}
       - alert: LarchMQCheckWarning
-        expr: larchmq_check_status == 1
+        expr: larchmq_check_status{check!="replicas"} == 1
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Run 'larchmq check {{ $labels.check }}' for the finding and the remedy."}

@@ -225,6 +225,7 @@ paths:
           type: string
           enum:
           - ready
+          - replicas
           - disk
           - memory
           - certificate
@@ -298,7 +299,13 @@ paths:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
       x-effect: reads
-      parameters: []
+      parameters:
+      - name: leader
+        in: query
+        required: false
+        schema:
+          description: In a cluster, ask the leader in place of this broker.
+          type: boolean
   /api/v1/reload:
     post:
       operationId: reload
@@ -2400,6 +2407,12 @@ paths:
           description: Only events that contain this text.
           type: string
           maxLength: 8192
+      - name: leader
+        in: query
+        required: false
+        schema:
+          description: In a cluster, ask the leader in place of this broker.
+          type: boolean
       - name: after
         in: query
         required: false
@@ -2544,6 +2557,7 @@ components:
           type: string
           enum:
           - ready
+          - replicas
           - disk
           - memory
           - certificate
@@ -2568,6 +2582,7 @@ components:
       - name
       - leader
       - problem
+      - wantedReplicas
       - brokers
       properties:
         name:
@@ -2576,6 +2591,8 @@ components:
           type: string
         problem:
           type: string
+        wantedReplicas:
+          type: integer
         brokers:
           type: array
           items:
@@ -2953,7 +2970,6 @@ components:
       - state
       - clients
       - version
-      - behindBytes
       properties:
         broker:
           type: string
@@ -2966,6 +2982,9 @@ components:
         version:
           type: string
         behindBytes:
+          type: integer
+          format: int64
+        diskFreeBytes:
           type: integer
           format: int64
     Message:

@@ -78,10 +78,23 @@ final class ClientCommands {
                     local == null ? url : local.address());
             var factory =
                     (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
-            if (local != null)
-                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
+            if (local != null) return connectAsOwner(factory, local);
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
+        }
+
+        /** A follower sends its clients on to the leader, which has a secret of its own. */
+        private JMSContext connectAsOwner(ConnectionFactory factory, RunningBroker local) {
+            try {
+                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
+            } catch (JMSSecurityRuntimeException e) {
+                throw new CommandException(
+                        ExitCodes.FAILED,
+                        "the secret in " + directory
+                                + " was not accepted; in a cluster only the leader's own is. Remedy: give"
+                                + " the leader's directory, or --url and --user; 'larchmq message send' works on any broker",
+                        e);
+            }
         }
 
         abstract int run(JMSContext context, Destination destination) throws IOException, JMSException;

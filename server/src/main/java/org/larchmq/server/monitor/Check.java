@@ -1,5 +1,10 @@
 package org.larchmq.server.monitor;
 
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.larchmq.server.json.Json;
+
 /**
  * The verdict on one aspect of a broker's health.
  *
@@ -9,6 +14,7 @@ public record Check(Name name, Status status, String detail, String remedy) {
     /** What is checked. */
     public enum Name {
         READY,
+        REPLICAS,
         DISK,
         MEMORY,
         CERTIFICATE,
@@ -23,6 +29,17 @@ public record Check(Name name, Status status, String detail, String remedy) {
         OK,
         WARNING,
         CRITICAL
+    }
+
+    /** Reads what {@link Json} has written of one. */
+    public static Check read(Map<String, Object> json) {
+        UnaryOperator<String> constant =
+                key -> ((String) json.get(key)).toUpperCase(Locale.ROOT).replace('-', '_');
+        return new Check(
+                Name.valueOf(constant.apply("name")),
+                Status.valueOf(constant.apply("status")),
+                (String) json.get("detail"),
+                (String) json.get("remedy"));
     }
 
     static Check of(Name name, boolean warns, boolean isCritical, String detail, String remedy) {

@@ -20,6 +20,7 @@ final class Checks {
     static List<Check> of(Reading reading, AdminSettings.Thresholds most) {
         List<Check> all = new ArrayList<>(List.of(ready(reading), certificate(reading)));
         reading.figures().ifPresent(figures -> {
+            reading.cluster().ifPresent(cluster -> all.add(replicas(cluster)));
             all.addAll(store(figures.store()));
             all.addAll(backlog(figures.backlog(), most));
         });
@@ -44,13 +45,34 @@ final class Checks {
                         ? "The broker follows the leader at "
                                 + reading.cluster().orElseThrow().leader()
                         : "Nobody leads the cluster: "
-                                + reading.cluster().map(ClusterView::problem).orElse("");
+                                + reading.cluster()
+                                        .map(ClusterView::problem)
+                                        .orElse("")
+                                        .replaceFirst("^cluster .* has no leader: ", "");
             case STOPPING -> "The broker is stopping";
         };
         String remedy = reading.phase() == Node.Phase.FOLLOWING
                 ? "Start the brokers that are away"
                 : "Wait; the broker's log says how far it has come";
         return Check.of(Name.READY, false, !reading.isReady(), detail, remedy);
+    }
+
+    private static Check replicas(ClusterView cluster) {
+        List<ClusterView.MemberView> replicas = cluster.brokers().stream()
+                .filter(broker -> !broker.role().equals("learner"))
+                .toList();
+        List<String> missing = replicas.stream()
+                .filter(broker -> !broker.state().equals("in step"))
+                .map(broker -> "; " + broker.broker() + " is " + broker.state())
+                .toList();
+        int inStep = replicas.size() - missing.size();
+        int wanted = Math.max(replicas.size(), cluster.wantedReplicas());
+        return Check.of(
+                Name.REPLICAS,
+                inStep < wanted,
+                false,
+                "Replicas in step: " + inStep + " of " + wanted + String.join("", missing),
+                "Start, add or replace brokers; 'larchmq cluster status' says more");
     }
 
     private static List<Check> store(StoreView store) {

@@ -12,10 +12,16 @@ import java.util.Optional;
  * @param leader  its address for other brokers; empty when nobody leads
  * @param problem why nobody leads; otherwise empty
  */
-public record ClusterView(String name, String leader, String problem, List<MemberView> brokers) {
-    /** One broker. */
+public record ClusterView(String name, String leader, String problem, int wantedReplicas, List<MemberView> brokers) {
+    /** One broker. Figures that are not known, as of a broker that is away, are absent. */
     public record MemberView(
-            String broker, String role, String state, String clients, String version, long behindBytes) {}
+            String broker,
+            String role,
+            String state,
+            String clients,
+            String version,
+            Optional<Long> behindBytes,
+            Optional<Long> diskFreeBytes) {}
 
     static Optional<ClusterView> parse(String status) {
         List<Map<String, String>> lines = rows(status);
@@ -29,13 +35,15 @@ public record ClusterView(String name, String leader, String problem, List<Membe
                         line.get("state"),
                         line.getOrDefault("clients", ""),
                         line.getOrDefault("version", ""),
-                        Long.parseLong(line.getOrDefault("behindBytes", "0"))))
+                        Optional.ofNullable(line.get("behindBytes")).map(Long::valueOf),
+                        Optional.ofNullable(line.get("freeBytes")).map(Long::valueOf)))
                 .toList();
         Map<String, String> cluster = lines.get(0);
         return Optional.of(new ClusterView(
                 cluster.getOrDefault("cluster", ""),
                 cluster.getOrDefault("leader", ""),
                 cluster.getOrDefault("problem", ""),
+                Integer.parseInt(cluster.getOrDefault("wanted", "0")),
                 brokers));
     }
 

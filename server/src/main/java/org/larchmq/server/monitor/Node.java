@@ -100,8 +100,8 @@ public final class Node {
                         "wait until it is ready; 'larchmq overview' shows its progress"))
                 .administrator()
                 .orElseThrow(() -> AdminError.NOT_LEADER.because(
-                        "this needs the leader of the cluster, and this broker does not lead",
-                        "see who does with 'larchmq cluster status', and try again"));
+                        "this needs the leader of the cluster, and none has answered this broker",
+                        "see why with 'larchmq overview', and try again"));
     }
 
     /** Runs a request on the shard's loop, and waits for its result. */

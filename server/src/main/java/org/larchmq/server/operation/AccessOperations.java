@@ -142,7 +142,7 @@ public final class AccessOperations {
                 reading("audit", "List the events of this broker's audit file, the newest first.")
                         .local()
                         .by(ADMIN)
-                        .with(SEARCH)
+                        .with(SEARCH, Parameter.LEADER)
                         .paged()
                         .lists(AuditView.class, AccessOperations::audit));
     }

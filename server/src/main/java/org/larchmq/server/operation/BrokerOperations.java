@@ -4,7 +4,9 @@ import static org.larchmq.server.operation.Operation.changing;
 import static org.larchmq.server.operation.Operation.reading;
 
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.access.ConsoleRole;
@@ -63,6 +65,7 @@ public final class BrokerOperations {
                         .lists(History.Sample.class, BrokerOperations::history),
                 reading("settings", "List the settings that the broker runs with, and where each comes from.")
                         .local()
+                        .with(Parameter.LEADER)
                         .lists(
                                 SettingView.class,
                                 call -> Page.of(call.services().settings().inForce())),
@@ -99,11 +102,24 @@ public final class BrokerOperations {
 
     private static Page<Check> check(Call call) {
         Monitor monitor = call.services().monitor();
-        List<Check> chosen = monitor.checks(monitor.read()).stream()
+        Map<Check.Name, Check> all = new EnumMap<>(Check.Name.class);
+        for (Check check : checksOfLeader(call)) all.put(check.name(), check);
+        for (Check check : monitor.checks(monitor.read())) all.put(check.name(), check);
+        List<Check> chosen = all.values().stream()
                 .filter(check -> call.get(CHECK).orElse(check.name()) == check.name())
                 .toList();
         if (chosen.isEmpty()) call.services().node().administrator(); // says why this broker cannot know
         return Page.of(chosen);
+    }
+
+    /** Only the leader knows the messages and the replicas, and a follower must not pass for lack of knowledge. */
+    private static List<Check> checksOfLeader(Call call) {
+        if (call.services().node().phase() != Node.Phase.FOLLOWING) return List.of();
+        return LeaderCalls.send(new Call(Operations.named("overview"), call.caller(), "", Map.of(), call.services()))
+                .stream()
+                .flatMap(overview -> Json.objects(Json.object(overview).get("checks")).stream())
+                .map(Check::read)
+                .toList();
     }
 
     private static Page<History.Sample> history(Call call) {

@@ -59,6 +59,11 @@ record Call(Operation operation, Caller caller, String token, Map<String, Object
                 Optional.of((long) all.size()));
     }
 
+    /** Whether it concerns the broker that is asked, and not the leader of its cluster. */
+    boolean isLocal() {
+        return operation.isLocal() && !(operation.parameters().contains(Parameter.LEADER) && get(Parameter.LEADER));
+    }
+
     boolean isDryRun() {
         return get(Parameter.DRY_RUN);
     }

@@ -32,15 +32,21 @@ public final class Gateway {
      * @throws AdminException whatever goes wrong
      */
     public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
-        boolean isForLeader = !operation.isLocal() && services.node().phase() == Node.Phase.FOLLOWING;
-        return call(new Call(operation, caller, token, arguments, services), isForLeader);
+        Call call = new Call(operation, caller, token, arguments, services);
+        return call(call, !call.isLocal() && services.node().phase() == Node.Phase.FOLLOWING);
     }
 
-    /** Without a leader the operation runs here, and says what this broker knows or why it cannot. */
+    /** Without a leader an operation that reads runs here, and says what this broker knows or why it cannot. */
     Object call(Call call, boolean isForLeader) {
         checkArguments(call);
         authorize(call);
-        return isForLeader ? LeaderCalls.send(call).orElseGet(() -> run(call)) : run(call);
+        if (!isForLeader) return run(call);
+        return LeaderCalls.send(call).orElseGet(() -> {
+            boolean needsLeader = call.operation().effect() != Operation.Effect.READS
+                    || call.operation().isLocal();
+            if (needsLeader) services.node().administrator(); // says why there is none
+            return run(call);
+        });
     }
 
     private static Object run(Call call) {

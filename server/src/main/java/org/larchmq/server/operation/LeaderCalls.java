@@ -39,11 +39,11 @@ public final class LeaderCalls {
                     from.get("via") + " through a follower",
                     false);
             Operation operation = Operations.named((String) call.get("operation"));
-            if (operation.isLocal())
+            Call relayed = new Call(operation, caller, "", Json.object(call.get("arguments")), services);
+            if (relayed.isLocal())
                 throw AdminError.BAD_REQUEST.because(
                         "'" + operation.name() + "' concerns one broker", "ask that broker itself");
-            Object result = new Gateway(services)
-                    .call(new Call(operation, caller, "", Json.object(call.get("arguments")), services), false);
+            Object result = new Gateway(services).call(relayed, false);
             byte[] answer = Json.text(Map.of("result", result)).getBytes(UTF_8);
             if (answer.length <= Relay.MOST_BYTES) return answer;
             throw AdminError.TOO_LARGE.because(

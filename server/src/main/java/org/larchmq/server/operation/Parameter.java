@@ -37,6 +37,7 @@ public record Parameter<T>(
             .or(100);
     static final Parameter<Address> DESTINATION = address("destination", "The name of a queue, or topic://NAME.");
     static final Parameter<Address> QUEUE = address("queue", "The name of the queue.");
+    static final Parameter<Boolean> LEADER = flag("leader", "In a cluster, ask the leader in place of this broker.");
     public static final Parameter<Boolean> DRY_RUN = flag("dryRun", "Only say what would happen.");
 
     static Parameter<String> text(String name, String description) {

@@ -40,16 +40,33 @@ class ClusterAdministrationTest {
             eventually(() -> assertThatThrownBy(() -> follower.call("destination show", Map.of("destination", "none")))
                     .hasMessageContaining("there is no queue 'none'"));
 
+            eventually(() ->
+                    assertThat(follower.call("check", Map.of()).toString()).contains("name=lag", "follows the leader"));
+            eventually(() -> assertThat(
+                            follower.call("audit", Map.of("leader", true)).toString())
+                    .contains("destination.pause"));
+            assertThat(brokers.run(
+                            "send", "orders", "x", "--data", brokers.get(2).data.toString()))
+                    .contains("larchmq message send");
+
             brokers.get(0).process.kill();
             eventually(() -> assertThat(Json.object(
                             follower.call("destination show", orders).get("figures")))
                     .containsEntry("paused", true));
+
+            eventually(() -> assertThat(follower.call("overview", Map.of()).get("summary"))
+                    .asString()
+                    .contains("2 of 3 brokers, but 1 check needs attention"));
 
             brokers.get(1).process.kill();
             eventually(() -> assertThat(follower.call("overview", Map.of()).get("summary"))
                     .asString()
                     .startsWith("Nobody leads"));
             assertThatThrownBy(() -> follower.call("destination resume", orders))
+                    .hasMessageContaining("needs the leader");
+            assertThatThrownBy(() -> follower.call("job cancel", Map.of("id", 1)))
+                    .hasMessageContaining("needs the leader");
+            assertThatThrownBy(() -> follower.call("audit", Map.of("leader", true)))
                     .hasMessageContaining("needs the leader");
         }
     }

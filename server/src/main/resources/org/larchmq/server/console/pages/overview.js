@@ -4,7 +4,7 @@ import {useAnswer} from '../api.js';
 import {charts} from '../chart.js';
 import {action} from '../dialog.js';
 import {count, number, sentence, size, time} from '../format.js';
-import {badge, code, column, field, figure, filters, heading, link, loaded, note, section, table, tiles} from '../widgets.js';
+import {badge, code, column, field, figure, filters, heading, link, loaded, note, section, table, tabs, tiles} from '../widgets.js';
 
 const WORST_FIRST = ['critical', 'warning', 'ok'];
 
@@ -15,15 +15,16 @@ export function Overview() {
       h('p', {class: `banner ${checks[0].status}`}, h('strong', null, `${overview.summary}.`),
         checks.filter(check => check.remedy && check.name !== 'ready').map(check => ` ${check.detail}.`)),
       overview.phase === 'recovering' && h('progress', {max: 100, value: overview.recoveredPercent, 'aria-label': 'Recovery'}),
-      overview.backlog && h(Figures, overview),
       overview.cluster && section(`Cluster ${overview.cluster.name}`, brokers(overview.cluster)),
+      overview.backlog && h(Figures, overview),
       section('Checks', table([
         column('Check', check => sentence(check.name.replace('-', ' '))),
         column('Status', check => badge(check.status, check.status)),
         {...column('Finding', 'detail'), kind: 'wide'},
         checks[0].remedy && {...column('What to do', 'remedy'), kind: 'wide'},
       ], checks)),
-      note(`LarchMQ ${overview.version}, running since ${time(overview.started)}`),
+      note(overview.cluster && overview.backlog && 'Figures and checks are those of the leader: ',
+        `LarchMQ ${overview.version}, running since ${time(overview.started)}`),
     ];
   })];
 }
@@ -49,7 +50,8 @@ const brokers = cluster => table([
   column('State', ({state}) => badge(state, {away: 'critical', behind: 'warning'}[state] ?? 'ok')),
   column('Clients connect to', 'clients'),
   column('Version', 'version'),
-  figure('Behind', broker => size(broker.behindBytes)),
+  figure('Behind', ({behindBytes}) => behindBytes != null && size(behindBytes)),
+  figure('Disk free', ({diskFreeBytes}) => diskFreeBytes != null && size(diskFreeBytes)),
 ], cluster.brokers);
 
 export const SETTING_COLUMNS = [
@@ -58,14 +60,23 @@ export const SETTING_COLUMNS = [
   column('Origin', ({origin}) => h('bdi', {class: origin === 'default' ? 'note' : ''}, origin)),
 ];
 
+/** In a cluster, lets a page that shows one broker choose it. Returns [the value of 'leader', what to show]. */
+export function useBrokerChoice(remark) {
+  if (!useAnswer('overview', {}, false).answer?.cluster) return [];
+  const [chosen, links] = tabs('broker', ['This broker', 'The leader']);
+  return [chosen === 'The leader' || null, [links, note(remark)]];
+}
+
 export function Settings({values: {search = '', only}}) {
+  const [leader, choice] = useBrokerChoice('Each broker has settings of its own. The buttons act on this broker.');
   const isShown = ({name, origin}) => name.toLowerCase().includes(search.toLowerCase()) && !(only && origin === 'default');
   return [
     heading('Settings',
       action('Set log level', 'logs level', {fields: [field('level', 'Level', {options: ['debug', 'info', 'warn', 'error'], value: 'info'})]}),
       action('Reload', 'reload', {help: 'Reads larchmq.yaml again, checks all of it, and says what needs a restart.'})),
     h('section', null,
+      choice,
       filters('Filter', ['search', 'Name contains'], ['only', 'Show', {options: [['', 'All'], ['changed', 'Changed from the default']]}]),
-      loaded(useAnswer('settings'), ({items}) => table(SETTING_COLUMNS, items.filter(isShown), 'No setting matches.'))),
+      loaded(useAnswer('settings', {leader}), ({items}) => table(SETTING_COLUMNS, items.filter(isShown), 'No setting matches.'))),
   ];
 }

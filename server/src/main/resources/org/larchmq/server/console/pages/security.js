@@ -4,6 +4,7 @@ import {given, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
 import {number, sentence, time} from '../format.js';
 import {actions, badge, code, column, field, figure, filters, foreign, heading, list, loaded, note, section} from '../widgets.js';
+import {useBrokerChoice} from './overview.js';
 
 const PERMISSIONS = ['send', 'consume', 'browse', 'create', 'delete', 'manage'];
 
@@ -82,10 +83,12 @@ export function Security({values: {user, permission, destination, loopback}}) {
 }
 
 export function Audit({values: {search}}) {
+  const [leader, choice] = useBrokerChoice('Each broker has an audit file of its own. Changes and looks at messages are in that of the broker that led at the time.');
   return [heading('Audit'), h('section', null,
+    choice,
     filters('Filter', ['search', 'Event contains', {placeholder: 'a user, an action or a destination'}]),
     list('audit', {
-      values: {search},
+      values: {search, leader},
       live: false,
       empty: 'No event matches.',
       columns: [
