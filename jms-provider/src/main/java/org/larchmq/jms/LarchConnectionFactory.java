@@ -20,6 +20,7 @@ import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.session.LarchConnection;
 import org.larchmq.message.Compression;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.Protocol;
 
 /**
@@ -39,6 +40,9 @@ public class LarchConnectionFactory
     /** Not serialized as it is: {@link #writeReplace} puts its text in its place. */
     private transient volatile LarchUri uri;
 
+    /** Makes the logins after the first one quick. */
+    final transient SaltedPasswords salted;
+
     /** For the broker on this machine and its default port. */
     public LarchConnectionFactory() {
         this(LOCAL);
@@ -50,16 +54,21 @@ public class LarchConnectionFactory
     }
 
     LarchConnectionFactory(LarchUri uri) {
+        this(uri, new SaltedPasswords());
+    }
+
+    LarchConnectionFactory(LarchUri uri, SaltedPasswords salted) {
         if (uri == null) throw new IllegalArgumentException("the broker URI is null");
         this.uri = uri;
+        this.salted = salted;
     }
 
     private LarchConnection connect() throws JMSException {
-        return LarchConnection.open(uri);
+        return LarchConnection.open(uri, salted);
     }
 
     private LarchConnection connect(String user, String password) throws JMSException {
-        return LarchConnection.open(uriFor(user, password));
+        return LarchConnection.open(uriFor(user, password), salted);
     }
 
     LarchUri uri() {

@@ -22,6 +22,7 @@ import org.larchmq.jms.internal.session.LarchXaConnection;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.jms.internal.transaction.RecoveryXaResource;
+import org.larchmq.scram.SaltedPasswords;
 
 /**
  * Makes connections whose sessions take part in distributed transactions (XA); also ordinary ones. A class of its own,
@@ -42,7 +43,8 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
 
     /** @throws IllegalArgumentException saying what is wrong with the URI and where */
     public LarchXAConnectionFactory(String uri) {
-        this(uri, new Associations());
+        super(uri);
+        associations = new Associations();
     }
 
     LarchXAConnectionFactory(LarchUri uri) {
@@ -50,8 +52,8 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
         associations = new Associations();
     }
 
-    private LarchXAConnectionFactory(String uri, Associations associations) {
-        super(uri);
+    private LarchXAConnectionFactory(String uri, Associations associations, SaltedPasswords salted) {
+        super(LarchUri.parse(Releases.checked(uri)), salted);
         this.associations = associations;
     }
 
@@ -62,11 +64,11 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
      * @throws IllegalArgumentException saying what is wrong with the URI and where
      */
     public LarchXAConnectionFactory sibling(String uri) {
-        return new LarchXAConnectionFactory(uri, associations);
+        return new LarchXAConnectionFactory(uri, associations, salted);
     }
 
     private LarchXaConnection open(LarchUri to) throws JMSException {
-        return LarchXaConnection.open(to, associations);
+        return LarchXaConnection.open(to, associations, salted);
     }
 
     @Override
@@ -123,11 +125,11 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
         return recoveryResources(uriFor(user, password));
     }
 
-    private static List<XAResource> recoveryResources(LarchUri uri) {
+    private List<XAResource> recoveryResources(LarchUri uri) {
         ClientOptions anonymous = uri.options().with(Option.CLIENT_ID, "");
         return uri.brokers().stream()
                 .map(broker -> new LarchUri(List.of(broker), false, anonymous))
-                .<XAResource>map(one -> new RecoveryXaResource(one, new Dialer(one, false, Clock.SYSTEM)))
+                .<XAResource>map(one -> new RecoveryXaResource(one, new Dialer(one, false, salted, Clock.SYSTEM)))
                 .toList();
     }
 

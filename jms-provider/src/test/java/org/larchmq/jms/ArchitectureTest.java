@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.larchmq.checker.source.SourceLimits;
+import org.larchmq.scram.SaltedPasswords;
 
 class ArchitectureTest {
     private static final String INTERNAL = "org.larchmq.jms.internal.";
@@ -196,5 +198,14 @@ class ArchitectureTest {
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void saltedPasswordsAreNotKeptForTheLifeOfTheProcess() {
+        fields().that()
+                .haveRawType(SaltedPasswords.class)
+                .should()
+                .notBeStatic()
+                .check(new ClassFileImporter().importPackages("org.larchmq.jms", "org.larchmq.scram"));
     }
 }

@@ -4,19 +4,18 @@ import java.security.MessageDigest;
 
 /** The client's side of one exchange: {@link #first}, {@link #prove}, then {@link #verify}. */
 public final class ScramClient {
-    /** Shared by the process, because applications make connection factories freely and each miss is slow. */
-    private static final SaltedPasswords SALTED = new SaltedPasswords();
-
+    private final SaltedPasswords remembered;
     private final String password;
     private final String ownNonce;
     private final String bareFirst;
     private byte[] expectedSignature;
 
-    public ScramClient(String user, String password) {
-        this(user, password, ScramMessage.newNonce());
+    public ScramClient(String user, String password, SaltedPasswords remembered) {
+        this(user, password, remembered, ScramMessage.newNonce());
     }
 
-    ScramClient(String user, String password, String ownNonce) {
+    ScramClient(String user, String password, SaltedPasswords remembered, String ownNonce) {
+        this.remembered = remembered;
         this.password = password;
         this.ownNonce = ownNonce;
         this.bareFirst = "n=" + ScramMessage.escape(user) + ",r=" + ownNonce;
@@ -27,13 +26,13 @@ public final class ScramClient {
         return "n,," + bareFirst;
     }
 
-    /** Answers the broker's challenge with the proof. Slow the first time that the process uses the password. */
+    /** Answers the broker's challenge with the proof. Slow unless the salted password is remembered. */
     public String prove(String serverFirst) throws ScramException {
         ScramMessage message = new ScramMessage(serverFirst);
         String nonce = message.nonce();
         if (!nonce.startsWith(ownNonce) || nonce.equals(ownNonce))
             throw new ScramException("the nonce does not extend the client's");
-        byte[] salted = SALTED.of(password, message.bytes('s'), iterations(message.text('i')));
+        byte[] salted = remembered.of(password, message.bytes('s'), iterations(message.text('i')));
         String withoutProof = "c=biws,r=" + nonce; // biws is the Base64 of "n,,"
         String authMessage = bareFirst + "," + serverFirst + "," + withoutProof;
         expectedSignature = ScramCrypto.hmac(ScramCrypto.serverKey(salted), authMessage);

@@ -24,7 +24,7 @@ class ScramTest {
             ScramVerifier.ofSaltedPassword(ScramCrypto.saltedPassword("pencil", SALT_BYTES, 4096), SALT_BYTES, 4096);
 
     static ScramClient client() {
-        return new ScramClient("user", "pencil", CLIENT_NONCE);
+        return new ScramClient("user", "pencil", new SaltedPasswords(), CLIENT_NONCE);
     }
 
     static ScramServer server() {

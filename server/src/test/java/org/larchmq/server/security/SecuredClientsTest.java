@@ -31,6 +31,7 @@ import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.scram.ScramClient;
 import org.larchmq.scram.ScramException;
 import org.larchmq.scram.ScramServer;
@@ -106,7 +107,7 @@ class SecuredClientsTest {
 
     @Test
     void aPasswordThatIsChangedDuringTheLoginDoesNotCount() throws Exception {
-        ScramClient scram = new ScramClient("alice", SecuredBroker.PASSWORD);
+        ScramClient scram = new ScramClient("alice", SecuredBroker.PASSWORD, new SaltedPasswords());
         try (WirePeer peer = hello("")) {
             peer.read(FrameType.CHALLENGE);
             peer.write(FrameType.AUTH, out -> out.putShortString("SCRAM-SHA-256 " + scram.first()));

@@ -10,6 +10,7 @@ import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.time.Clock;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.ClientSecret;
@@ -26,14 +27,16 @@ public final class Dialer {
 
     private final ClientOptions options;
     private final CurrentTls tls; // null without
+    private final SaltedPasswords salted;
     private final Clock clock;
     private final long connectionId;
     private final ClientSecret secret = ClientSecret.random();
 
     /** @param isRestored whether the dialer's transports are one connection, of which each is restored by the next */
-    public Dialer(LarchUri uri, boolean isRestored, Clock clock) {
+    public Dialer(LarchUri uri, boolean isRestored, SaltedPasswords salted, Clock clock) {
         this.options = uri.options();
         tls = options.tls() ? new CurrentTls(options.tlsFiles()) : null;
+        this.salted = salted;
         this.clock = clock;
         connectionId = isRestored ? ThreadLocalRandom.current().nextLong() | 1 : 0;
     }
@@ -67,7 +70,8 @@ public final class Dialer {
                 options.requestTimeoutMillis(),
                 options.sendTimeoutMillis(),
                 options.isSet(Option.HEARTBEAT) ? options.heartbeatMillis() : Transport.Limits.AS_THE_BROKER_SAYS);
-        Transport.Broker address = new Transport.Broker(broker.host(), broker.port(), tls, options.requireScram());
+        Transport.Broker address =
+                new Transport.Broker(broker.host(), broker.port(), tls, options.requireScram(), salted);
         return Transport.connect(address, hello, limits, events, dialing, clock);
     }
 }

@@ -18,6 +18,7 @@ import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Protocol;
 
@@ -33,6 +34,7 @@ final class Dial {
     private final Encryption encryption; // null without TLS
     private final Frames.Hello hello;
     private final boolean requiresScram;
+    private final SaltedPasswords salted;
     private final long deadlineNanos;
     private final int timeoutMillis;
     private final Consumer<? super Socket> dialing;
@@ -57,6 +59,7 @@ final class Dial {
         peer = broker.toString();
         this.hello = hello;
         this.requiresScram = broker.requiresScram();
+        this.salted = broker.salted();
         this.timeoutMillis = timeoutMillis;
         this.clock = clock;
         deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -122,7 +125,7 @@ final class Dial {
             OutputStream out = streams.getOutputStream();
             FrameReader frames = new FrameReader(streams.getInputStream(), Protocol.MAX_HANDSHAKE_FRAME_BYTES);
             boolean maySendPassword = !requiresScram && (encryption != null || address.isLoopbackAddress());
-            Handshake handshake = new Handshake(out, frames, peer, clock);
+            Handshake handshake = new Handshake(out, frames, peer, salted, clock);
             Frames.Welcome welcome = handshake.run(hello, maySendPassword);
             frames.setMaxFrameBytes(Protocol.MAX_FRAME_BYTES);
             connected = decided.compareAndSet(false, true);

@@ -12,6 +12,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -26,13 +27,15 @@ final class Handshake {
     private final OutputStream out;
     private final FrameReader in;
     private final String peer;
+    private final SaltedPasswords salted;
     private final Clock clock;
     private long askedMillis;
 
-    Handshake(OutputStream out, FrameReader in, String peer, Clock clock) {
+    Handshake(OutputStream out, FrameReader in, String peer, SaltedPasswords salted, Clock clock) {
         this.out = out;
         this.in = in;
         this.peer = peer;
+        this.salted = salted;
         this.clock = clock;
     }
 
@@ -76,7 +79,7 @@ final class Handshake {
     private FrameType authenticate(Frames.Hello hello, boolean maySendPassword) throws IOException, JMSException {
         List<String> offered = List.of(LoginFrames.decode(in.body()).split(","));
         if (offered.contains(ScramVerifier.MECHANISM)) {
-            ScramLogin.run(hello, this);
+            ScramLogin.run(hello, salted, this);
             return unlessRefused(first(in));
         }
         if (!offered.contains(PLAIN) || !maySendPassword)

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.net;
 
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.scram.ScramClient;
 import org.larchmq.scram.ScramException;
 import org.larchmq.scram.ScramVerifier;
@@ -11,8 +12,8 @@ import org.larchmq.wire.Frames;
 final class ScramLogin {
     private ScramLogin() {}
 
-    static void run(Frames.Hello hello, Handshake broker) throws IOException, JMSException {
-        ScramClient scram = new ScramClient(hello.user(), hello.password());
+    static void run(Frames.Hello hello, SaltedPasswords salted, Handshake broker) throws IOException, JMSException {
+        ScramClient scram = new ScramClient(hello.user(), hello.password(), salted);
         try {
             String challenge = broker.answer(ScramVerifier.MECHANISM + " " + scram.first());
             scram.verify(broker.answer(scram.prove(challenge)));

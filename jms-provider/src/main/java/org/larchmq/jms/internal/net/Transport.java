@@ -15,6 +15,7 @@ import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -80,8 +81,9 @@ public final class Transport {
      *
      * @param tls what the client has for a connection that is encrypted; null for one that is not
      * @param requiresScram whether the password must never be sent to it
+     * @param salted what the connection factory remembers of earlier logins
      */
-    public record Broker(String host, int port, CurrentTls tls, boolean requiresScram) {
+    public record Broker(String host, int port, CurrentTls tls, boolean requiresScram, SaltedPasswords salted) {
         @Override
         public String toString() {
             return host + ":" + port;

@@ -23,6 +23,7 @@ import org.larchmq.jms.internal.receive.AckMode;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.Frames;
 import org.slf4j.Logger;
@@ -49,10 +50,10 @@ final class ConnectionLife {
     private volatile KeepAlive keepAlive;
 
     /** @param isRestored whether the connection is restored after a loss */
-    ConnectionLife(LarchUri uri, boolean isRestored, Clock clock) {
+    ConnectionLife(LarchUri uri, boolean isRestored, SaltedPasswords salted, Clock clock) {
         options = uri.options();
         compression = new CompressionChoice(options.compression(), options.compressionMinBytes());
-        dialer = new Dialer(uri, uri.failover(), clock);
+        dialer = new Dialer(uri, uri.failover(), salted, clock);
         link = new Link(isRestored, options.failoverTimeoutMillis(), clock);
         core = new ConnectionCore(options, link, dialer.identity());
         reconnector = new Reconnector(uri, this::connect, this::restore, clock);

@@ -14,6 +14,7 @@ import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.jms.internal.transaction.BranchStore;
 import org.larchmq.jms.internal.transaction.SessionXaResource;
 import org.larchmq.jms.internal.transaction.XaBranches;
+import org.larchmq.scram.SaltedPasswords;
 
 /**
  * A connection whose sessions can take part in distributed transactions. Closing it leaves their work to the
@@ -26,19 +27,20 @@ public final class LarchXaConnection extends LarchConnection implements XAQueueC
     private final Dialer elsewhere;
     private final Associations associations;
 
-    private LarchXaConnection(LarchUri uri, ConnectionLife life, Associations associations) {
+    private LarchXaConnection(LarchUri uri, ConnectionLife life, Associations associations, SaltedPasswords salted) {
         super(uri, life);
         this.associations = associations;
         anonymous = uri.withOptions(uri.options().with(Option.CLIENT_ID, ""));
-        elsewhere = new Dialer(anonymous, false, core().clock());
+        elsewhere = new Dialer(anonymous, false, salted, core().clock());
         life.endTransportWith(branches::whenNone);
     }
 
     /** @throws JMSException when there is no broker or it refuses the login */
-    public static LarchXaConnection open(LarchUri uri, Associations associations) throws JMSException {
-        ConnectionLife life = new ConnectionLife(uri, false, Clock.SYSTEM);
+    public static LarchXaConnection open(LarchUri uri, Associations associations, SaltedPasswords salted)
+            throws JMSException {
+        ConnectionLife life = new ConnectionLife(uri, false, salted, Clock.SYSTEM);
         life.begin();
-        return new LarchXaConnection(uri, life, associations);
+        return new LarchXaConnection(uri, life, associations, salted);
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.ClientSecret;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.Frames;
@@ -68,7 +69,7 @@ class DialTest {
     }
 
     private Transport.Broker broker() {
-        return new Transport.Broker("broker", server.getLocalPort(), null, false);
+        return new Transport.Broker("broker", server.getLocalPort(), null, false, new SaltedPasswords());
     }
 
     private Dial dial(Dial.Resolver resolver) {

@@ -17,6 +17,7 @@ import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.FrameType;
 
 /** What the client says for a branch of a distributed transaction, and when it waits for the broker. */
@@ -49,7 +50,8 @@ class BranchExchangeTest {
     @BeforeEach
     void start() throws Exception {
         broker = new FakeBroker().start();
-        connection = LarchXaConnection.open(LarchUri.parse(broker.uri("&sendTimeout=5s")), new Associations());
+        connection = LarchXaConnection.open(
+                LarchUri.parse(broker.uri("&sendTimeout=5s")), new Associations(), new SaltedPasswords());
         session = connection.createXASession();
         resource = session.getXAResource();
     }

@@ -14,6 +14,7 @@ import org.larchmq.broker.Broker;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.session.LarchXaConnection;
+import org.larchmq.scram.SaltedPasswords;
 
 class AssociationsTest {
     private static final int MANY = 300;
@@ -41,7 +42,8 @@ class AssociationsTest {
     }
 
     private XAConnection connect(Broker broker) throws Exception {
-        return LarchXaConnection.open(LarchUri.parse("tcp://localhost:" + broker.port()), associations);
+        return LarchXaConnection.open(
+                LarchUri.parse("tcp://localhost:" + broker.port()), associations, new SaltedPasswords());
     }
 
     @Test
