@@ -14,6 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.jms.extension.Decision;
+import org.larchmq.jms.extension.HalfMessage;
+import org.larchmq.jms.extension.LarchExtensions;
+import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.server.AdministeredBroker;
 
 class SessionLimitTest {
@@ -68,6 +72,30 @@ class SessionLimitTest {
             }
             send(connection);
             send(connection.createContext(JMSContext.AUTO_ACKNOWLEDGE));
+        }
+    }
+
+    @Test
+    void aClosedSessionThatSentOnlyHalfMessagesCountsNoMore() {
+        LocalTransactionListener commits = new LocalTransactionListener() {
+            @Override
+            public Decision execute(HalfMessage half, Object argument) {
+                return Decision.COMMIT;
+            }
+
+            @Override
+            public Decision check(HalfMessage half) {
+                return Decision.COMMIT;
+            }
+        };
+        try (JMSContext connection = connect()) {
+            for (int i = 0; i < 3; i++) {
+                try (JMSContext session = connection.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+                    LarchExtensions.of(session)
+                            .transactional("shop", commits)
+                            .send(session.createQueue("orders"), session.createMessage(), null);
+                }
+            }
         }
     }
 }

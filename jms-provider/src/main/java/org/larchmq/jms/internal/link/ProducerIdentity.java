@@ -17,6 +17,7 @@ public final class ProducerIdentity {
     private final int index;
     private final long id;
     private volatile int declaredIn = NOWHERE;
+    private volatile boolean isDeclaredByRequest;
 
     /** @param index distinguishes the producers of a connection */
     public ProducerIdentity(Binding binding, ClientIdentity client, int index) {
@@ -35,20 +36,22 @@ public final class ProducerIdentity {
         if (declaredIn == route.epoch()) return;
         synchronized (this) {
             if (declaredIn == route.epoch()) return;
-            route.transport().outbound().append(this::encodeDeclaration);
+            route.transport().outbound().append(out -> encode(FrameType.PRODUCER, out));
             declaredIn = route.epoch();
         }
     }
 
-    /** Tells the broker that the producer is gone, if the broker knows it. */
+    /** Tells the broker that the producer is gone, if the broker may know it. */
     public void close() {
         Binding.Route route = binding.route();
-        if (declaredIn != route.epoch() || route.transport().end() != null) return;
+        boolean mayBeKnown = isDeclaredByRequest || declaredIn == route.epoch();
+        if (!mayBeKnown || route.transport().end() != null) return;
         route.transport().outbound().appendUrgent(out -> encode(FrameType.PRODUCER_CLOSED, out));
     }
 
-    /** Writes the declaration; repeating it is harmless. */
+    /** Writes the declaration in front of a request; repeating it is harmless. */
     public void encodeDeclaration(ByteWriter out) {
+        isDeclaredByRequest = true;
         encode(FrameType.PRODUCER, out);
     }
 
