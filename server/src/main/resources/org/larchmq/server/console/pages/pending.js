@@ -1,6 +1,6 @@
 // What waits for a time or a decision, or is under way: the schedule, transactions and jobs.
 import {h} from 'preact';
-import {may} from '../api.js';
+import {may, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
 import {age, count, number, sentence, size, time} from '../format.js';
 import {actions, badge, code, column, destinationLink, field, figure, filters, foreign, heading, list, note} from '../widgets.js';
@@ -62,7 +62,9 @@ function progress({state, done, atMost, inDoubt, held, failed, problem}) {
 }
 
 export function Jobs() {
-  return [heading('Jobs'), h('section', null, list('job list', {
+  const remark = useAnswer('overview', {}, false).answer?.cluster
+    && note('These are the jobs of the present leader. A change of the leader interrupts jobs; the audit of the former one has them.');
+  return [heading('Jobs'), h('section', null, remark, list('job list', {
     paged: false,
     empty: 'There are no jobs. Moving, copying, redriving and purging messages start one.',
     columns: [
