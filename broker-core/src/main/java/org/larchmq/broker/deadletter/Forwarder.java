@@ -252,7 +252,8 @@ public final class Forwarder {
             if (inMemory == null) return null;
             MessageRef content =
                     new MessageRef(inMemory.bytes(), 0, inMemory.bytes().limit());
-            return new StoredPayload(message.destination().id(), false, 0, 0, null, null, null, content);
+            return new StoredPayload(
+                    message.destination().id(), false, 0, 0, null, null, null, StoredPayload.NOT_MOVED, content);
         }
         message.lane().logged().read(message.queueOffset(), row);
         boolean isLost = message.queueOffset() < message.lane().volatileLostBelow();

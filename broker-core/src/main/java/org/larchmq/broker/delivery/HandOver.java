@@ -71,18 +71,12 @@ final class HandOver {
         int priority = lane.priority();
         int count = handouts.deliveryCount(priority, offset, inMemory);
         boolean ask = filter != null && (!inMemory || offset < notAskedBelow[priority]);
-        if (!inMemory && isOlder() || ask && !isWanted(count)) {
+        if (!inMemory && message.wasDelayedBefore(subscription.beganAt()) || ask && !isWanted(count)) {
             settle(priority, offset, inMemory);
             return false;
         }
         send(consumer, priority, offset, inMemory, count);
         return true;
-    }
-
-    /** A message with a delivery delay is for the subscriptions that there were when it was sent (7.9). */
-    private boolean isOlder() {
-        return message.physicalOffset() < subscription.beganAt()
-                && MessageLayout.deliveryTimeMillis(message.buffer(), message.at()) != 0;
     }
 
     /** Most messages in memory were asked about before they were kept. */

@@ -93,9 +93,9 @@ final class StoredMessage {
         return taken;
     }
 
-    /** Where the message whose row was loaded is in the log. */
-    long physicalOffset() {
-        return row.physicalOffset();
+    /** Of a loaded message of the log; see {@link StoredPayload#wasDelayedBefore}. */
+    boolean wasDelayedBefore(long offset) {
+        return StoredPayload.wasDelayedBefore(offset, buffer, payloadAt, row.physicalOffset());
     }
 
     Row row() {

@@ -36,7 +36,17 @@ public sealed interface ForwardEntry extends Entry {
         @Override
         public void encode(ByteWriter out) {
             long holder = (long) onlyFor << Integer.SIZE | holderId;
-            new StoredPayload(destinationId, false, holder, queueOffset, null, null, detour, message).encode(out);
+            new StoredPayload(
+                            destinationId,
+                            false,
+                            holder,
+                            queueOffset,
+                            null,
+                            null,
+                            detour,
+                            StoredPayload.NOT_MOVED,
+                            message)
+                    .encode(out);
         }
 
         static MessageForwarded decode(ByteReader in) {

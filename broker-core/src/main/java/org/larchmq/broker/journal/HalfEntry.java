@@ -60,7 +60,17 @@ public sealed interface HalfEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            new StoredPayload(destinationId, false, 0, formerOffset, publisher, half, null, message).encode(out);
+            new StoredPayload(
+                            destinationId,
+                            false,
+                            0,
+                            formerOffset,
+                            publisher,
+                            half,
+                            null,
+                            StoredPayload.NOT_MOVED,
+                            message)
+                    .encode(out);
         }
 
         @Override

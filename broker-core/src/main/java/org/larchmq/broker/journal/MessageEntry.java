@@ -36,7 +36,8 @@ public sealed interface MessageEntry extends Entry {
                     + " there, or the complement of its former physicalOffset while its delivery time has not come; with"
                     + " flag 8 before the message its detour: length 2, subscriptionId 4 and queueOffset 8 of where it was"
                     + " (-1 in memory), givenUpBy 4 (a subscription), trail (as in DELIVER); with flag 16 it is kept although"
-                    + " it expires",
+                    + " it expires; with flag 32 right before the message the physicalOffset 8 of the entry that stored it,"
+                    + " when it was moved before its delivery time",
             MessageMoved::decode);
     EntryKind STAGED_MOVED = new EntryKind(
             30,
@@ -148,6 +149,7 @@ public sealed interface MessageEntry extends Entry {
      *                      not come
      * @param half          what its half was like: the entry has the same size as before; null when it was no half message
      * @param detour        how it came there; null when it was sent there
+     * @param firstOffset   see {@link StoredPayload#firstOffset}
      */
     record MessageMoved(
             int destinationId,
@@ -157,6 +159,7 @@ public sealed interface MessageEntry extends Entry {
             String publisher,
             HalfTerms half,
             Detour detour,
+            long firstOffset,
             MessageRef message)
             implements MessageEntry {
         /**
@@ -166,6 +169,7 @@ public sealed interface MessageEntry extends Entry {
          */
         public static MessageMoved of(int holderId, long place, boolean isVolatile, ByteBuffer stored) {
             StoredPayload read = StoredPayload.of(stored);
+            boolean isFirstMoveWhileDelayed = place < 0 && read.firstOffset() == StoredPayload.NOT_MOVED;
             return new MessageMoved(
                     read.destinationId(),
                     holderId,
@@ -174,6 +178,7 @@ public sealed interface MessageEntry extends Entry {
                     read.publisher(),
                     read.half(),
                     read.detour(),
+                    isFirstMoveWhileDelayed ? ~place : read.firstOffset(),
                     read.message());
         }
 
@@ -184,7 +189,8 @@ public sealed interface MessageEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            new StoredPayload(destinationId, isVolatile, holderId, place, publisher, half, detour, message).encode(out);
+            new StoredPayload(destinationId, isVolatile, holderId, place, publisher, half, detour, firstOffset, message)
+                    .encode(out);
         }
 
         static MessageMoved decode(ByteReader in) {
@@ -197,6 +203,7 @@ public sealed interface MessageEntry extends Entry {
                     read.publisher(),
                     read.half(),
                     read.detour(),
+                    read.firstOffset(),
                     read.message());
         }
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 
 /**
@@ -15,6 +16,8 @@ import org.larchmq.message.MessageRef;
  * @param publisher     null when the entry does not say
  * @param half          what its half is, or was, like; null for a message that was no half message
  * @param detour        null when the message waits where it was sent to
+ * @param firstOffset   physicalOffset of the entry that stored a message which was moved while it was delayed; otherwise {@link
+ *                      #NOT_MOVED}
  */
 public record StoredPayload(
         int destinationId,
@@ -24,14 +27,19 @@ public record StoredPayload(
         String publisher,
         HalfTerms half,
         Detour detour,
+        long firstOffset,
         MessageRef message) {
+    /** In place of a firstOffset; no entry begins there. */
+    public static final long NOT_MOVED = 0;
+
     private static final int FLAG_VOLATILE = 1;
     private static final int FLAG_PUBLISHER = 2;
     private static final int FLAG_HALF = 4;
     private static final int FLAG_DETOUR = 8;
     private static final int FLAG_OUTLIVES_EXPIRATION = 16;
+    private static final int FLAG_FIRST_OFFSET = 32;
     private static final int FLAGS_AT = 4;
-    /** Bytes before the message, or before its publisher, half and detour. */
+    /** Bytes before the message, or before its publisher, half, detour and firstOffset. */
     private static final int MESSAGE_AT = 21;
 
     static void encode(
@@ -49,7 +57,13 @@ public record StoredPayload(
             out.patchByte(flagsAt, out.array()[flagsAt] | FLAG_HALF);
             half.encode(out);
         }
-        if (detour == null) return;
+        if (detour != null) encodeDetour(out, flagsAt);
+        if (firstOffset == NOT_MOVED) return;
+        out.patchByte(flagsAt, out.array()[flagsAt] | FLAG_FIRST_OFFSET);
+        out.putLong(firstOffset);
+    }
+
+    private void encodeDetour(ByteWriter out, int flagsAt) {
         int outlives = detour.trail().outlivesExpiration() ? FLAG_OUTLIVES_EXPIRATION : 0;
         out.patchByte(flagsAt, out.array()[flagsAt] | FLAG_DETOUR | outlives);
         int lengthAt = out.size();
@@ -76,10 +90,12 @@ public record StoredPayload(
             in.skip(Short.BYTES);
             detour = Detour.decode(in);
         }
+        long firstOffset = (flags & FLAG_FIRST_OFFSET) == 0 ? NOT_MOVED : in.getLong();
         MessageRef message = new MessageRef(in.buffer(), in.position(), in.remaining());
         in.skip(message.size());
         boolean isVolatile = (flags & FLAG_VOLATILE) != 0;
-        return new StoredPayload(destinationId, isVolatile, transactionId, place, publisher, half, detour, message);
+        return new StoredPayload(
+                destinationId, isVolatile, transactionId, place, publisher, half, detour, firstOffset, message);
     }
 
     /** Reads a whole payload, which is between position and limit. */
@@ -96,9 +112,25 @@ public record StoredPayload(
     public static int messageAt(ByteBuffer payload, int at) {
         int messageAt = at + MESSAGE_AT;
         int flags = payload.get(at + FLAGS_AT);
-        if ((flags & (FLAG_PUBLISHER | FLAG_HALF | FLAG_DETOUR)) == 0) return messageAt;
-        int detourAt = detourAt(payload, at);
-        return (flags & FLAG_DETOUR) != 0 ? behind(payload, detourAt) : detourAt;
+        if ((flags & (FLAG_PUBLISHER | FLAG_HALF | FLAG_DETOUR | FLAG_FIRST_OFFSET)) == 0) return messageAt;
+        messageAt = detourAt(payload, at);
+        if ((flags & FLAG_DETOUR) != 0) messageAt = behind(payload, messageAt);
+        return (flags & FLAG_FIRST_OFFSET) != 0 ? messageAt + Long.BYTES : messageAt;
+    }
+
+    /**
+     * Whether a message had a delivery delay and was sent before an offset of the log. A subscription that began there does not
+     * get it (7.9).
+     *
+     * @param at             where the payload begins
+     * @param physicalOffset where its entry is now
+     */
+    public static boolean wasDelayedBefore(long offset, ByteBuffer payload, int at, long physicalOffset) {
+        boolean wasMoved = (payload.get(at + FLAGS_AT) & FLAG_FIRST_OFFSET) != 0;
+        if (!wasMoved && physicalOffset >= offset) return false;
+        int messageAt = messageAt(payload, at);
+        if (wasMoved) return payload.getLong(messageAt - Long.BYTES) < offset;
+        return MessageLayout.deliveryTimeMillis(payload, messageAt) != 0;
     }
 
     /** Where the detour is, or would be. */

@@ -11,8 +11,7 @@ import org.larchmq.store.queue.ConsumeQueue;
  * <pre>
  * destination: {@link Destination#encode its own record},
  *              subscriptions 4 (durable ones of a topic), per subscription:
- *              id 4, flags 1 (1 shared, 2 no local), clientId name, name, selector string, beganAt 8, older: messages 4,
- *              per message: physicalOffset 8
+ *              id 4, flags 1 (1 shared, 2 no local), clientId name, name, selector string, beganAt 8
  *              lanes 1, per lane:
  *              priority 1, volatileLostBelow 8,
  *              queue: size 4 and the consume queue's own snapshot (catalog), or -1 and endOffset 8 (log segment),
@@ -67,15 +66,14 @@ final class DestinationRecords {
             SubscriptionTerms terms = subscription.terms();
             out.putInt(subscription.id()).putByte((terms.shared() ? SHARED : 0) | (terms.noLocal() ? NO_LOCAL : 0));
             out.putShortString(terms.owner()).putShortString(terms.name()).putString(terms.selector());
-            out.putLong(subscription.beganAt()).putInt(subscription.older().size());
-            subscription.older().forEach(out::putLong);
+            out.putLong(subscription.beganAt());
             count++;
         }
         out.patchInt(countAt, count);
     }
 
     private void readSubscriptions(Destination destination, ByteReader in) {
-        int count = in.getCount(25);
+        int count = in.getCount(21);
         for (int i = 0; i < count; i++) {
             int id = in.getInt();
             int flags = in.getByte();
@@ -86,9 +84,7 @@ final class DestinationRecords {
                     (flags & SHARED) != 0,
                     (flags & NO_LOCAL) != 0,
                     in.getString());
-            Subscription subscription = Subscription.ofTopic(id, destination, terms, in.getLong());
-            topology.restore(subscription);
-            for (int older = in.getCount(8); older > 0; older--) subscription.addOlder(in.getLong());
+            topology.restore(Subscription.ofTopic(id, destination, terms, in.getLong()));
         }
     }
 

@@ -197,19 +197,8 @@ public final class Schedule implements StatePart {
     private void apply(DelayCancelled entry) {
         for (DelayCancelled.Cancelled gone : entry.messages()) {
             DelayedMessage message = delayed.find(gone.producerId(), gone.sequence(), gone.physicalOffset());
-            if (message != null) {
-                takeOut(message);
-                forgetOlder(directory.find(message.destinationId()), message.physicalOffset());
-            }
+            if (message != null) takeOut(message);
             cancelled.add(gone.producerId(), gone.sequence());
-        }
-    }
-
-    /** Subscriptions that began after the message was sent need not know that any more. */
-    private void forgetOlder(Destination destination, long physicalOffset) {
-        if (destination == null) return;
-        for (Subscription subscription : destination.subscriptions()) {
-            if (subscription.takeOlder(physicalOffset)) directory.markChanged(destination);
         }
     }
 
@@ -226,15 +215,6 @@ public final class Schedule implements StatePart {
             if (destination == null) continue;
             if (waited != null) destination.addDelayed(-1);
             queues.append(NewMessage.of(message), message.queueOffset());
-            settleWhereOlder(destination, message);
-        }
-    }
-
-    /** A message that was moved while it was delayed is not for subscriptions that began after it was sent (7.9). */
-    private static void settleWhereOlder(Destination destination, DueMessages.Due message) {
-        for (Subscription subscription : destination.subscriptions()) {
-            if (!subscription.takeOlder(message.physicalOffset())) continue;
-            subscription.logged(message.priority()).settle(message.queueOffset(), 1);
         }
     }
 
@@ -250,10 +230,6 @@ public final class Schedule implements StatePart {
         // not there when the log is read from a segment behind its former place
         DelayedMessage former = delayed.find(message.producerId, message.sequence, formerOffset);
         if (former != null && delayed.remove(former)) holder.addDelayed(-1);
-        for (Subscription subscription : holder.subscriptions()) {
-            subscription.moved(formerOffset, message.physicalOffset);
-        }
-        if (holder.isTopic()) directory.markChanged(holder);
         add(message);
     }
 

@@ -93,10 +93,9 @@ final class MessageCopies {
         boolean expired = Expiry.isOver(stored, at, clockMillis.getAsLong())
                 && !StoredPayload.outlivesExpiration(stored, 0)
                 && !dispatcher.expired().areKept(lane.destination());
-        boolean wasDelayed = MessageLayout.deliveryTimeMillis(stored, at) != 0;
         for (Subscription subscription : lane.destination().subscriptions()) {
-            // such a one is never handed out (7.9), and would be taken for a younger message at its new place
-            boolean older = wasDelayed && row.physicalOffset() < subscription.beganAt();
+            // such a one is never handed out (7.9), and might be taken for a younger message at its new place
+            boolean older = StoredPayload.wasDelayedBefore(subscription.beganAt(), stored, 0, row.physicalOffset());
             boolean isAvailable = dispatcher.isAvailable(subscription, lane.priority(), place, false);
             if ((lost || expired || older) && isAvailable) settle(subscription, lane.priority(), place);
         }

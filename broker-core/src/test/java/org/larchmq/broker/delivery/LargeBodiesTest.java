@@ -60,7 +60,7 @@ class LargeBodiesTest {
         MessageBodies.Body first = bodies.open(stored.ref());
         MessageBodies.Body second = bodies.open(stored.ref());
         assertThat(fixture.state.oldestImmovable()).isGreaterThanOrEqualTo(before);
-        assertThat(fixture.state.oldestImmovable()).isLessThan(stored.physicalOffset());
+        assertThat(fixture.state.oldestImmovable()).isLessThan(stored.row().physicalOffset());
         first.close();
         first.close();
         assertThat(fixture.state.logPins().isEmpty()).isFalse();

@@ -84,10 +84,10 @@ public final class EntrySamples {
                 new MessageStored().set(7, 11, MessageEntry.IN_TRANSACTION, true, null, message(1, 3)),
                 new MessageStored().set(7, 0, 42, false, null, message(0, 4)),
                 new MessageStored().set(7, 0, 43, false, "größe", message(0, 4)),
-                new MessageMoved(0, 8, 44, true, null, null, null, new MessageRef(zeros, 0, 3)),
-                new MessageMoved(0, 8, ~(1L << 40), false, null, null, null, new MessageRef(zeros, 0, 5)),
+                new MessageMoved(0, 8, 44, true, null, null, null, 0, new MessageRef(zeros, 0, 3)),
+                new MessageMoved(0, 8, ~(1L << 40), false, null, null, null, 1L << 39, new MessageRef(zeros, 0, 5)),
                 new MessageMoved(
-                        0, 8, 45, false, null, null, new Detour(2, 3, 2, trail()), new MessageRef(zeros, 0, 5)),
+                        0, 8, 45, false, null, null, new Detour(2, 3, 2, trail()), 0, new MessageRef(zeros, 0, 5)),
                 new StagedMoved(0, 11, 1L << 41, false, null, new MessageRef(zeros, 0, 5)),
                 new SubscriptionCreated(8, 7, new Terms("", "eu", true, false, "a > 1")),
                 new SubscriptionCreated(9, 7, new Terms("client", "eu", false, true, "")),

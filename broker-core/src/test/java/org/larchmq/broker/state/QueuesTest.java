@@ -45,8 +45,8 @@ class QueuesTest {
         queue.lane(4).logged().read(1, row);
         long former = row.physicalOffset();
         long moved =
-                shard.apply(new MessageMoved(queue.id(), queue.id(), 0, false, null, null, null, shard.message(4)));
-        shard.apply(new MessageMoved(queue.id(), queue.id(), 1, false, null, null, null, shard.message(4)));
+                shard.apply(new MessageMoved(queue.id(), queue.id(), 0, false, null, null, null, 0, shard.message(4)));
+        shard.apply(new MessageMoved(queue.id(), queue.id(), 1, false, null, null, null, 0, shard.message(4)));
         queue.lane(4).logged().read(0, row);
         assertThat(row.physicalOffset()).isEqualTo(moved);
         queue.lane(4).logged().read(1, row);
@@ -57,7 +57,7 @@ class QueuesTest {
     void aMessageToNobodyKnownChangesNothing() {
         long before = shard.logEnd();
         shard.apply(new MessageStored().set(99, 0, 0, false, null, shard.message(4)));
-        shard.apply(new MessageMoved(99, 99, 0, false, null, null, null, shard.message(4)));
+        shard.apply(new MessageMoved(99, 99, 0, false, null, null, null, 0, shard.message(4)));
         assertThat(state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd()).isGreaterThan(before);
         assertThat(state.nextQueueOffset(99, 4)).isZero();
     }
@@ -89,7 +89,7 @@ class QueuesTest {
     void aCopyOfAMessageWhoseFirstEntryIsLostHasItsPlace() {
         storeAt(0);
         long moved =
-                shard.apply(new MessageMoved(queue.id(), queue.id(), 3, false, null, null, null, shard.message(4)));
+                shard.apply(new MessageMoved(queue.id(), queue.id(), 3, false, null, null, null, 0, shard.message(4)));
         assertThat(TestState.waiting(queue.onlySubscription(), 4)).containsExactly(0L, 3L);
         queue.lane(4).logged().read(3, row);
         assertThat(row.physicalOffset()).isEqualTo(moved);

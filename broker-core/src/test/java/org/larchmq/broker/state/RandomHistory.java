@@ -151,7 +151,7 @@ final class RandomHistory {
         lane.logged().read(place, row);
         MessageRef copy = TestState.message(++sequence, priority, MessageLayout.FLAG_PERSISTENT, 0, 0);
         boolean isVolatile = ShardState.isVolatile(row.flags());
-        shard.apply(new MessageMoved(holder.id(), holder.id(), place, isVolatile, null, null, null, copy));
+        shard.apply(new MessageMoved(holder.id(), holder.id(), place, isVolatile, null, null, null, 0, copy));
     }
 
     // ---- settlements

@@ -30,7 +30,7 @@ class RebuiltPlacesTest {
 
     private long move(long place) {
         return rebuilt.apply(
-                new MessageMoved(queue.id(), queue.id(), place, false, null, null, null, rebuilt.message(4)));
+                new MessageMoved(queue.id(), queue.id(), place, false, null, null, null, 0, rebuilt.message(4)));
     }
 
     @Test

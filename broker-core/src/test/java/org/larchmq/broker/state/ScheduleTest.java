@@ -116,28 +116,11 @@ class ScheduleTest {
     void aDelayedMessageIsFoundWhereItWasMovedTo() {
         long former = delay(orders, 1, 100);
         long moved = shard.apply(
-                new MessageMoved(orders.id(), orders.id(), ~former, false, null, null, null, message(1, 100)));
+                new MessageMoved(orders.id(), orders.id(), ~former, false, null, null, null, 0, message(1, 100)));
         assertThat(schedule.find(producer, 1).physicalOffset()).isEqualTo(moved);
         assertThat(schedule.size()).isEqualTo(1);
         assertThat(orders.delayedMessages()).isEqualTo(1);
         assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(moved);
-    }
-
-    /** Specification 7.9: what was sent before a subscription began is not for it, wherever it is in the log by now. */
-    @Test
-    void aMovedMessageIsNotForASubscriptionThatBeganAfterItWasSent_7_9() {
-        Destination topic = shard.topic("prices");
-        Subscription before = shard.durable(topic, "before");
-        long former = delay(topic, 1, 100);
-        Subscription later = shard.durable(topic, "later");
-        shard.apply(new MessageMoved(topic.id(), topic.id(), ~former, false, null, null, null, message(1, 100)));
-        shard.checkpoint();
-        comeDue(100, 1);
-        assertThat(TestState.waiting(before, 4)).containsExactly(0L);
-        assertThat(TestState.waiting(later, 4)).isEmpty();
-        assertThat(later.older()).isEmpty();
-        assertThat(StateText.difference(StateText.of(shard.state), StateText.of(shard.restored())))
-                .isEmpty();
     }
 
     @Test

@@ -69,8 +69,7 @@ public final class StateText {
         durable.sort(Comparator.comparingInt(Subscription::id));
         for (Subscription subscription : durable) {
             text.append("  subscription ").append(subscription.id());
-            if (destination.isTopic())
-                text.append(' ').append(subscription.terms()).append(subscription.older());
+            if (destination.isTopic()) text.append(' ').append(subscription.terms());
             text.append('\n');
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 Lane lane = destination.lane(priority);

@@ -57,21 +57,6 @@ class SubscriptionTest {
         assertThat(TestState.waiting(late, 4)).containsExactly(3L);
     }
 
-    /** Specification 7.9, for a message that was moved from one place of the log to another, perhaps several times. */
-    @Test
-    void aMovedMessageStaysAsOldAsItWas_7_9() {
-        shard.store(topic, 4, 1);
-        Subscription subscription = subscribe();
-        long began = subscription.beganAt();
-        subscription.moved(began - 8, began + 800);
-        subscription.moved(began + 800, began + 1600);
-        subscription.moved(began + 80, began + 1700);
-        assertThat(subscription.older()).containsExactly(began + 1600);
-        assertThat(subscription.takeOlder(began + 1700)).isFalse();
-        assertThat(subscription.takeOlder(began + 1600)).isTrue();
-        assertThat(subscription.takeOlder(began + 1600)).isFalse();
-    }
-
     @Test
     void whoHandsItsMessagesOutIsToldOnceUntilItLooks() {
         ArrayDeque<String> told = new ArrayDeque<>();

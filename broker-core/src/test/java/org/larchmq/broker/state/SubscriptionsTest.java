@@ -51,18 +51,4 @@ class SubscriptionsTest {
     void aDurableSubscriptionNeedsAName() {
         assertThatThrownBy(() -> add(2, "me", "", true)).hasMessageContaining("needs a name");
     }
-
-    /** Its place in the log says that it is younger; it is not for the subscription all the same. */
-    @Test
-    void aDelayedMessageSentBeforeTheSubscriptionStaysOlderWhereverItIsMoved_7_9() {
-        SubscriptionTerms terms = new SubscriptionTerms("me", "eu", true, false, false, "");
-        Subscription subscription = Subscription.ofTopic(2, topic, terms, 100);
-        subscription.moved(50, 200);
-        subscription.moved(200, 300);
-        subscription.moved(150, 400);
-        assertThat(subscription.older()).containsExactly(300L);
-        assertThat(subscription.takeOlder(400)).isFalse();
-        assertThat(subscription.takeOlder(300)).isTrue();
-        assertThat(subscription.takeOlder(300)).isFalse();
-    }
 }

@@ -32,7 +32,6 @@ class RelocationTest {
     private SimulatedDisk disk = new SimulatedDisk(1);
     private SimulatedBroker broker = SimulatedBroker.on(disk, clock);
     private SimulatedClient client = broker.connect();
-    private long filled;
 
     private void restart(SimulatedDisk next) {
         disk = next;
@@ -83,20 +82,7 @@ class RelocationTest {
     }
 
     private void fill(long bytes, int messageBytes) {
-        client.onDelivery = delivery -> {
-            if (delivery.consumerId() != 50) return;
-            client.acknowledge(false, reply -> {}, new long[] {50, delivery.sequence(), 1});
-            client.credit(50, 1);
-        };
-        client.consume(50, DestinationKind.QUEUE, "filling", "", 10, reply -> {});
-        for (long left = bytes; left > 0; left -= messageBytes) {
-            byte[] message = SimulatedClient.message(8, filled++, new byte[messageBytes], true, 4, 0, null, 0);
-            client.send(client.queue("filling"), message, this::confirmed);
-            broker.advance(50);
-        }
-        client.closeConsumer(50, Long.MAX_VALUE, reply -> {});
-        broker.advance(1000);
-        client.onDelivery = client.deliveries::add;
+        Filling.fill(broker, client, bytes, messageBytes);
     }
 
     private void discardCatalog() {
@@ -291,13 +277,42 @@ class RelocationTest {
         assertThat(client.deliveries).isEmpty();
     }
 
+    /** They are moved several times while they are delayed, and again when they are due. */
+    @Test
+    void laterSubscribersKeepNothingInMemoryForDelayedMessagesThatAreMoved_7_9() {
+        receiveOfSubscription();
+        long due = clock.currentTimeMillis() + 3_600_000;
+        for (int i = 1; i <= 500; i++) send(DestinationKind.TOPIC, "prices", i, SMALL, due);
+        for (int i = 1; i <= 10; i++) {
+            client.subscribe(i, "prices", "later" + i, DURABLE, "", 0, reply -> {});
+            client.closeConsumer(i, 0, reply -> {});
+        }
+        send(DestinationKind.TOPIC, "prices", 501, SMALL, due);
+        fill(12 * SEGMENT_BYTES);
+        assertThat(startOffset()).isGreaterThan(6 * SEGMENT_BYTES);
+        new Catalog(disk.copy(), "catalog").load().orElseThrow().records().forEach((key, record) -> {
+            if (key.section().equals("destination")) assertThat(record.length).isLessThan(8 << 10);
+        });
+        disk = disk.afterPowerLoss();
+        discardCatalog();
+        restart(disk);
+        broker.advance(due - clock.currentTimeMillis());
+        for (int i = 1; i <= 2; i++) {
+            client.deliveries.clear();
+            client.subscribe(i, "prices", "later" + i, DURABLE, "", 1000, reply -> {});
+            broker.run();
+            assertThat(sequences(client.deliveries)).containsExactly(501L);
+            fill(8 * SEGMENT_BYTES);
+        }
+        assertThat(receiveOfSubscription()).hasSize(501);
+    }
+
     @Test
     void nothingIsLostWhereverThePowerGoes() {
         int found = 0;
         int afterSegmentsWent = 0;
         for (int crashAtWrite = 100; crashAtWrite <= 600; crashAtWrite += 4) {
             restart(new SimulatedDisk(crashAtWrite));
-            filled = 0;
             leaveSomeBehind();
             disk.losePowerAtWrite(crashAtWrite);
             try {
