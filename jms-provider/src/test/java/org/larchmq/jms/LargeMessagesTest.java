@@ -42,7 +42,10 @@ class LargeMessagesTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        start(BrokerSettings.defaults(data));
+    }
+
+    private void start(BrokerSettings settings) throws Exception {
         broker = Broker.start(settings.with(settings.network().withPort(0)));
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port() + "?requestTimeout=20s")
                 .createConnection();
@@ -191,5 +194,15 @@ class LargeMessagesTest {
                 .isInstanceOf(ResourceAllocationException.class)
                 .hasMessageContaining("properties");
         producer.send(session.createTextMessage("goes on"));
+    }
+
+    @Test
+    void aMessageThatWasStoredBeforeTheLimitWasLoweredIsDelivered() throws Exception {
+        Queue queue = session.createQueue("orders");
+        session.createProducer(queue).send(message(session, 1));
+        stop();
+        start(BrokerSettings.defaults(data)
+                .with(new BrokerSettings.Limits(1 << 20, 1 << 20, 100, 1 << 20, 100, 100, 100)));
+        assertThat(seedOf(session.createConsumer(queue).receive(20_000))).isEqualTo(1);
     }
 }

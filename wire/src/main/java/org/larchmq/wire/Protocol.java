@@ -28,6 +28,9 @@ public final class Protocol {
     /** The largest frame after the handshake, length field included: larger messages travel in parts. */
     public static final int MAX_FRAME_BYTES = 4 * 1024 * 1024;
 
+    /** The largest message that any broker delivers. It may have taken the message under a higher limit than it has now. */
+    public static final int MAX_MESSAGE_BYTES = 256 * 1024 * 1024;
+
     /** A message above this size, encoded, is sent in parts: PART and SEND_LARGE, DELIVER_LARGE and DELIVER_PART. */
     public static final int LARGE_MESSAGE_BYTES = 192 * 1024;
 

@@ -223,8 +223,9 @@ public final class Forwarder {
     }
 
     private void append(StoredPayload stored, Target target, Detour whole) {
-        boolean fits = StoredPayload.headBytes(whole) + stored.message().size() <= log.maxPayloadBytes();
-        Detour detour = fits
+        int room = log.maxPayloadBytes() - stored.message().size();
+        boolean isOversized = room < 0; // it was stored while segments were larger: a shorter trail does not help
+        Detour detour = isOversized || StoredPayload.headBytes(whole) <= room
                 ? whole
                 : new Detour(
                         whole.subscriptionId(),
@@ -233,7 +234,7 @@ public final class Forwarder {
                         whole.trail().bare());
         int holder = target.holder.id();
         long queueOffset = state.nextQueueOffset(holder, stored.message().priority());
-        journal.append(new MessageForwarded(
+        journal.appendAccepted(new MessageForwarded(
                 stored.destinationId(), holder, target.onlyFor, queueOffset, detour, stored.message()));
     }
 

@@ -42,30 +42,42 @@ public final class Journal {
      * @throws ProtocolException LIMIT_REACHED when the entry is too large for the log; nothing has changed
      */
     public long append(Entry entry) {
+        return append(entry, log.maxPayloadBytes());
+    }
+
+    /**
+     * As {@link #append(Entry)}, for an entry that carries on what the log has accepted before, such as the copy of a message.
+     * It is not refused for its size: store.segmentSize may have been lowered since.
+     */
+    public long appendAccepted(Entry entry) {
+        return append(entry, Integer.MAX_VALUE);
+    }
+
+    private long append(Entry entry, int maxPayloadBytes) {
         if (owedEpoch != null) writeOwedEpoch();
-        long physicalOffset = write(entry);
+        long physicalOffset = write(entry, maxPayloadBytes);
         apply(physicalOffset, log.lastEntrySizeBytes(), entry);
         return physicalOffset;
     }
 
-    private long write(Entry entry) {
+    private long write(Entry entry, int maxPayloadBytes) {
         scratch.clear();
         if (entry instanceof MessageStored stored) { // most are: called by their class, not by the interface
             stored.encode(scratch);
             MessageRef message = stored.message();
-            return write(MessageEntry.MESSAGE_STORED, message.buffer(), message.at(), message.size());
+            return write(MessageEntry.MESSAGE_STORED, message.buffer(), message.at(), message.size(), maxPayloadBytes);
         }
         entry.encode(scratch);
-        return write(entry.kind(), entry.bulk(), entry.bulkAt(), entry.bulkBytes());
+        return write(entry.kind(), entry.bulk(), entry.bulkAt(), entry.bulkBytes(), maxPayloadBytes);
     }
 
     /** Writes what {@link #scratch} has, then the bulk. */
-    private long write(EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes) {
+    private long write(EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes, int maxPayloadBytes) {
         if (kind.featureLevel() > featureLevel) throw tooNew(kind);
         int head = scratch.size();
         long bytes = (long) head + bulkBytes;
-        if (bytes > log.maxPayloadBytes()) throw tooLarge(bytes);
-        ByteBuffer payload = log.begin(kind.number(), (int) bytes, clockMillis.getAsLong());
+        if (bytes > maxPayloadBytes) throw tooLarge(bytes);
+        ByteBuffer payload = log.beginOfAnySize(kind.number(), (int) bytes, clockMillis.getAsLong());
         int at = payload.position();
         payload.put(at, scratch.array(), 0, head);
         if (bulkBytes > 0) payload.put(at + head, bulk, bulkAt, bulkBytes);
@@ -95,7 +107,7 @@ public final class Journal {
     }
 
     private void writeOwedEpoch() {
-        write(owedEpoch);
+        write(owedEpoch, log.maxPayloadBytes());
         owedEpoch = null;
     }
 

@@ -156,7 +156,8 @@ public final class Scheduling {
         checkMovable(id, stored, at, deliverAtMillis);
         stored.putLong(at + MessageLayout.DELIVERY_TIME, Math.max(1, deliverAtMillis));
         boolean isVolatile = StoredPayload.isVolatile(stored, 0);
-        shard.journal().append(MessageMoved.of(place.destinationId(), ~place.physicalOffset(), isVolatile, stored));
+        shard.journal()
+                .appendAccepted(MessageMoved.of(place.destinationId(), ~place.physicalOffset(), isVolatile, stored));
         delivery.start();
         return new Answer.Report("id=" + id + "\toutcome=moved\n", true);
     }

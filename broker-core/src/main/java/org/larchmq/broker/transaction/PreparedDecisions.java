@@ -46,7 +46,7 @@ final class PreparedDecisions {
     void commit(PreparedBranch branch, boolean isHeuristic) {
         List<FirstOffset> places = state.placesOf(branch.transactionId());
         AckList acknowledged = branch.acknowledged().copy(); // a heuristic decision empties the branch's own
-        journal.append(new BranchCommitted(branch.transactionId(), isHeuristic, places));
+        journal.appendAccepted(new BranchCommitted(branch.transactionId(), isHeuristic, places));
         returns.settled(acknowledged);
         BranchHoldings held = soft.remove(branch.id());
         if (held != null) held.settleSoft();

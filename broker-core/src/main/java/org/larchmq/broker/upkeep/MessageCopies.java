@@ -104,7 +104,8 @@ final class MessageCopies {
                 stored,
                 at,
                 () -> stillWaits(message),
-                moved -> journal.append(MessageMoved.of(lane.destination().id(), place, isVolatile, moved)));
+                moved -> journal.appendAccepted(
+                        MessageMoved.of(lane.destination().id(), place, isVolatile, moved)));
     }
 
     /** Copies a message that waits for its delivery time. */
@@ -118,7 +119,7 @@ final class MessageCopies {
                 stored,
                 at,
                 stillWaits,
-                moved -> journal.append(
+                moved -> journal.appendAccepted(
                         MessageMoved.of(message.destinationId(), ~message.physicalOffset(), isVolatile, moved)));
     }
 
@@ -127,7 +128,7 @@ final class MessageCopies {
         if (!state.halves().contains(message)) return;
         ByteBuffer stored = read(message.physicalOffset(), message.entryBytes());
         HalfTerms half = StoredPayload.half(stored, 0).checked(message.checks(), message.checkAtMillis());
-        journal.append(HalfStored.moved(message.physicalOffset(), stored, half));
+        journal.appendAccepted(HalfStored.moved(message.physicalOffset(), stored, half));
         messages++;
     }
 
@@ -141,7 +142,8 @@ final class MessageCopies {
                 stored,
                 at,
                 stillWaits,
-                moved -> journal.append(StagedMoved.of(message.transactionId(), message.physicalOffset(), moved)));
+                moved -> journal.appendAccepted(
+                        StagedMoved.of(message.transactionId(), message.physicalOffset(), moved)));
     }
 
     // ---- how
@@ -197,7 +199,7 @@ final class MessageCopies {
             if (waits && parts < LargeBody.parts(stored, at)) {
                 ByteBuffer part =
                         read(LargeBody.physicalOffset(stored, at, parts), LargeBody.entryBytes(stored, at, parts));
-                long physicalOffset = journal.append(new LargePart(part, 0, part.limit()));
+                long physicalOffset = journal.appendAccepted(new LargePart(part, 0, part.limit()));
                 LargeBody.movePart(stored, at, parts++, physicalOffset);
                 if (parts == 1) state.logPins().pin(physicalOffset);
                 return true;

@@ -8,7 +8,6 @@ import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.Machine;
 import org.larchmq.store.io.Randomness;
-import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -198,9 +197,15 @@ public final class CommitLog implements AutoCloseable {
      *                        except perhaps a part of a head, which means nothing
      */
     public ByteBuffer begin(byte type, int payloadSizeBytes, long timestampMillis) {
+        failure.checkSize(payloadSizeBytes, settings.maxEntryBytes());
+        return beginOfAnySize(type, payloadSizeBytes, timestampMillis);
+    }
+
+    /** As {@link #begin}, up to the largest entry of any log. A segment that is begun for it is as large as it needs. */
+    public ByteBuffer beginOfAnySize(byte type, int payloadSizeBytes, long timestampMillis) {
         if (type <= 0) throw new IllegalArgumentException("types below 1 belong to the log: " + type);
         checkApplied();
-        if (payloadSizeBytes < 0 || payloadSizeBytes > maxPayloadBytes()) throw tooLarge(payloadSizeBytes);
+        failure.checkSize(payloadSizeBytes, EntryFormat.LARGEST_ENTRY_BYTES);
         return appender.begin(type, EntryFormat.HEADER_BYTES + payloadSizeBytes, timestampMillis);
     }
 
@@ -374,13 +379,6 @@ public final class CommitLog implements AutoCloseable {
         markFlushed();
         force();
         new CloseMarker(endOffset(), heads.isComplete()).writeIfRoom(disk, directory);
-    }
-
-    private StoreException tooLarge(int payloadSizeBytes) {
-        String detail = "payload of " + payloadSizeBytes + " bytes, entries hold up to " + settings.maxEntryBytes()
-                + " with a header of " + EntryFormat.HEADER_BYTES;
-        return new StoreException(
-                StoreError.ENTRY_TOO_LARGE, disk.describe(directory), StoreException.NO_OFFSET, detail, null);
     }
 
     /** Owner only: {@link #force} may run beside an application. */

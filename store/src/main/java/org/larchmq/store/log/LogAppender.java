@@ -187,6 +187,7 @@ final class LogAppender {
     private void beginSegment(int aligned) {
         long base = current == null ? endOffset : current.endOffset();
         boolean headDue = heads.isDueAt(base);
+        space.makeNextLargeEnough(base, aligned);
         space.prepareNext(base, headDue ? heads.expectedBytes() + aligned : aligned);
         if (current != null && endOffset < current.endOffset()) {
             appendInternal(EntryFormat.FILLER, (int) (current.endOffset() - endOffset));

@@ -45,4 +45,12 @@ final class LogFailure {
     StoreException stopped(String detail, RuntimeException cause) {
         return new StoreException(StoreError.STOPPED, log, StoreException.NO_OFFSET, detail, cause);
     }
+
+    /** Refuses an entry that is too large, which does not end the log. @throws StoreException ENTRY_TOO_LARGE */
+    void checkSize(int payloadSizeBytes, int maxEntryBytes) {
+        if (payloadSizeBytes >= 0 && payloadSizeBytes <= maxEntryBytes - EntryFormat.HEADER_BYTES) return;
+        String detail = "payload of " + payloadSizeBytes + " bytes, entries hold up to " + maxEntryBytes
+                + " with a header of " + EntryFormat.HEADER_BYTES;
+        throw new StoreException(StoreError.ENTRY_TOO_LARGE, log, StoreException.NO_OFFSET, detail, null);
+    }
 }

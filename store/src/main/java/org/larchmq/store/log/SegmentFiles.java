@@ -107,7 +107,12 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /** Makes a file for the range from baseOffset, durable with its header and its first {@code initialBytes}. */
-    synchronized Segment create(long baseOffset, long initialBytes) {
+    Segment create(long baseOffset, long initialBytes) {
+        return create(baseOffset, initialBytes, segmentSizeBytes);
+    }
+
+    /** Makes a file for a segment of any size; see {@link #create(long, long)}. */
+    synchronized Segment create(long baseOffset, long initialBytes, long sizeBytes) {
         syncRetired();
         String path = directory + "/" + Segment.fileName(baseOffset);
         spares().stream().findFirst().ifPresent(spare -> disk.rename(directory + "/" + spare, path));
@@ -117,13 +122,13 @@ final class SegmentFiles implements AutoCloseable {
             file = disk.open(path, true);
             // a spare one, or what a failed attempt could not delete
             int flags = file.size() > 0 ? SegmentHeader.RECYCLED : SegmentHeader.NO_FLAGS;
-            if (file.size() > segmentSizeBytes) file.truncate(segmentSizeBytes);
-            file.write(SegmentHeader.encode(baseOffset, segmentSizeBytes, flags, salt, checksum), 0);
-            long missing = Math.min(initialBytes, segmentSizeBytes) - file.size();
+            if (file.size() > sizeBytes) file.truncate(sizeBytes);
+            file.write(SegmentHeader.encode(baseOffset, sizeBytes, flags, salt, checksum), 0);
+            long missing = Math.min(initialBytes, sizeBytes) - file.size();
             if (missing > 0) file.write(ByteBuffer.allocate((int) missing), file.size());
             file.force(true);
             disk.syncDirectory(directory);
-            return new Segment(file, path, baseOffset, segmentSizeBytes, flags, OptionalLong.of(salt));
+            return new Segment(file, path, baseOffset, sizeBytes, flags, OptionalLong.of(salt));
         } catch (StoreException e) {
             if (file != null) file.close();
             deleteAfter(e, path);

@@ -97,6 +97,26 @@ final class SpaceAhead {
     }
 
     /**
+     * Makes the next segment four times as large as an entry that is too large for the usual ones, such as the copy of one
+     * that was stored while segments were larger.
+     *
+     * @throws StoreException DISK_FULL, and nothing of the log has changed
+     */
+    synchronized void makeNextLargeEnough(long baseOffset, int entryBytes) {
+        if (entryBytes <= EntryFormat.aligned(settings.maxEntryBytes())) return;
+        long sizeBytes = Math.max(settings.segmentSizeBytes(), 4L * entryBytes);
+        if (next != null && next.endOffset() - next.baseOffset() >= sizeBytes) return;
+        Segment small = next;
+        next = null;
+        try {
+            if (small != null) small.delete(disk);
+            next = files.create(baseOffset, zeros.capacity(), sizeBytes);
+        } catch (StoreException e) {
+            throw seen(e);
+        }
+    }
+
+    /**
      * Makes the segment that was prepared the current one. One step: a task that ran in between would take the new
      * segment for one that is still to be created.
      */

@@ -296,4 +296,33 @@ class CommitLogTest {
     private static List<Long> numbers(int count) {
         return LongStream.range(0, count).boxed().toList();
     }
+
+    @Test
+    void entriesLargerThanASegmentSurviveALossOfPowerAtAnyWrite() {
+        int crashes = 0;
+        for (int crashAtWrite = 1; crashes == crashAtWrite - 1; crashAtWrite++) {
+            SimulatedDisk failing = new SimulatedDisk(crashAtWrite).losePowerAtWrite(crashAtWrite);
+            List<Long> confirmed = new ArrayList<>();
+            try {
+                CommitLog log = LogFixture.open(failing);
+                for (int payloadBytes : new int[] {900, 900, 900, 900, 5_000, 900, 1_500, 14_000, 900}) {
+                    log.beginOfAnySize(LogFixture.MESSAGE, payloadBytes, 0).putLong(confirmed.size());
+                    log.end();
+                    LogFixture.flush(log);
+                    confirmed.add((long) confirmed.size());
+                }
+            } catch (PowerLoss e) {
+                crashes++;
+            }
+            SimulatedDisk after = failing.afterPowerLoss();
+            CommitLog log = LogFixture.create(after);
+            List<Long> found = new ArrayList<>(LogFixture.recover(log, 0));
+            assertThat(found).as("crashAtWrite=" + crashAtWrite).containsAll(confirmed);
+            LogFixture.appendFlushed(log, 100, 140);
+            LongStream.range(100, 140).forEach(found::add);
+            assertThat(LogFixture.recover(LogFixture.create(after.afterPowerLoss()), 0))
+                    .isEqualTo(found);
+        }
+        assertThat(crashes).isGreaterThan(30);
+    }
 }

@@ -22,7 +22,7 @@ final class Inbound {
     private final Outbound outbound;
     private final Requests requests;
     private final TransportEvents events;
-    private final LargeInbound large;
+    private final LargeInbound large = new LargeInbound();
     private final Clock clock;
     private final Peer peer;
     private final List<PendingSend> completed = new ArrayList<>();
@@ -30,7 +30,6 @@ final class Inbound {
     Inbound(FrameReader frames, Outbound outbound, Requests requests, TransportEvents events, Peer peer, Clock clock) {
         this.clock = clock;
         this.peer = peer;
-        this.large = new LargeInbound(peer.maxMessageBytes());
         this.frames = frames;
         this.outbound = outbound;
         this.requests = requests;

@@ -6,6 +6,7 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.wire.DeliverFrame;
+import org.larchmq.wire.Protocol;
 
 /**
  * Puts a large message together from a DELIVER_LARGE frame and the DELIVER_PART frames after it. The result is what one
@@ -15,15 +16,10 @@ import org.larchmq.wire.DeliverFrame;
 final class LargeInbound {
     private static final int SIZE_AT = DeliverFrame.HEADER_BYTES + DeliverFrame.PER_MESSAGE_BYTES - Integer.BYTES;
 
-    private final int maxMessageBytes;
     private ByteBuffer frame;
     private int bodyAt;
     private int bodyBytes;
     private int received;
-
-    LargeInbound(int maxMessageBytes) {
-        this.maxMessageBytes = maxMessageBytes;
-    }
 
     /** Begins a message. One that was under way is forgotten: the broker could not read all of it. */
     void begin(ByteReader in) {
@@ -38,7 +34,7 @@ final class LargeInbound {
         }
         MessageLayout.checkHead(head, headAt, headBytes);
         bodyBytes = head.getInt(headAt + MessageLayout.BODY_SIZE);
-        if (bodyBytes < 1 || bodyBytes > maxMessageBytes - headBytes) {
+        if (bodyBytes < 1 || bodyBytes > Protocol.MAX_MESSAGE_BYTES - headBytes) {
             throw new ProtocolException(ErrorCode.PROTOCOL, "a body of " + bodyBytes + " bytes");
         }
         received = 0;

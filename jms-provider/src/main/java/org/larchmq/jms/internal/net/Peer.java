@@ -3,7 +3,6 @@ package org.larchmq.jms.internal.net;
 /**
  * The broker at the other end of a connection.
  *
- * @param address         host and port, for people
- * @param maxMessageBytes the largest message that it sends
+ * @param address host and port, for people
  */
-record Peer(String address, int maxMessageBytes, Lease lease) {}
+record Peer(String address, Lease lease) {}

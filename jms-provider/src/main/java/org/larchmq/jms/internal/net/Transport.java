@@ -57,7 +57,7 @@ public final class Transport {
         outbound.setWindow(welcome.sendWindowBytes());
         Runnable ping = () -> outbound.appendUrgent(out -> PingFrames.encodePing(clock.nanoTime(), out));
         lease = new Lease(welcome.cluster(), clock, ping);
-        Peer broker = new Peer(peer, welcome.maxMessageBytes(), lease);
+        Peer broker = new Peer(peer, lease);
         Inbound inbound = new Inbound(frames, outbound, requests, events, broker, clock);
         readTurn = new ReadTurn(inbound, ping, this::readFailed, ReadTurn.Patience.USUAL, clock, name);
         Heartbeat.Intervals intervals = Heartbeat.Intervals.of(limits.heartbeatMillis(), welcome.heartbeatMillis());

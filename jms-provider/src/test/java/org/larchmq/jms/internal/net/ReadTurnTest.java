@@ -52,7 +52,7 @@ class ReadTurnTest {
                 "test",
                 Clock.SYSTEM,
                 Threads::mayUseSocket);
-        Peer peer = new Peer("test", 1 << 20, new Lease(ClusterView.ALONE, Clock.SYSTEM, () -> {}));
+        Peer peer = new Peer("test", new Lease(ClusterView.ALONE, Clock.SYSTEM, () -> {}));
         turn = new ReadTurn(
                 new Inbound(frames, outbound, requests, new Events(), peer, Clock.SYSTEM),
                 () -> {
