@@ -138,7 +138,8 @@ expiry:
 
 schedule:
   ## Messages that may wait for their delivery time; the next one is refused with an error. Each
-  ## takes 13 bytes of memory.
+  ## takes 13 bytes of memory. Beyond it a tenth more is kept for destinations that have less than a
+  ## thousandth of it.
   # max: 10000000
 
 transactional:
@@ -157,7 +158,8 @@ transactional:
   ## queue, keep leaves it to an operator, rollback forgets it.
   # undecided: deadLetter
 
-  ## Half messages that may wait for a decision; the next one is refused with an error.
+  ## Half messages that may wait for a decision; the next one is refused with an error. Beyond it a
+  ## tenth more is kept for destinations that have less than a thousandth of it.
   # max: 1000000
 
 cluster:

@@ -15,6 +15,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Admission;
+import org.larchmq.broker.send.LimitWithReserve;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.HalfRequest;
@@ -51,6 +52,7 @@ public final class Halves {
     private final Foundation shard;
     private final HalfMessages halves;
     private final HalfSettings settings;
+    private final LimitWithReserve limit;
     private final Admission admission;
     private final Listeners listeners = new Listeners();
     /** Those that have prepared something. */
@@ -68,6 +70,7 @@ public final class Halves {
         this.shard = shard;
         this.halves = shard.state().halves();
         this.settings = settings;
+        this.limit = new LimitWithReserve(settings.max());
         this.admission = admission;
         this.deciding = new Deciding(shard, delayed, redeliveryRules);
         this.checkBack = new CheckBack(shard, settings, listeners, deciding, openSessions::contains);
@@ -180,12 +183,6 @@ public final class Halves {
                     ErrorCode.LIMIT_REACHED,
                     "a half has at most " + HalfTerms.MOST_MESSAGES + " messages, not " + messages.count());
         }
-        if (halves.messageCount() >= settings.max()) {
-            return new Answer.Refused(
-                    ErrorCode.LIMIT_REACHED,
-                    settings.max() + " half messages wait for a decision, which is transactional.max; decide some with"
-                            + " 'larchmq transactions', or raise it");
-        }
         if (messages.bytes() > MAX_HALF_BYTES) {
             return new Answer.Refused(
                     ErrorCode.MESSAGE_TOO_LARGE,
@@ -210,10 +207,16 @@ public final class Halves {
                     ErrorCode.INVALID_DESTINATION,
                     "a half message may outlive the temporary " + destination + "; send it to a permanent one");
         }
+        if (!limit.admits(halves.messageCount(), halves.messagesFor(number))) {
+            return new Answer.Refused(
+                    ErrorCode.LIMIT_REACHED,
+                    limit.max() + " half messages wait for a decision, which is transactional.max; decide some with"
+                            + " 'larchmq transactions', or raise it");
+        }
         if (message.size() > admission.maxWholeMessageBytes()) {
             return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, admission.tooLarge(message.size()));
         }
-        if (admission.isScheduleFull(message)) {
+        if (admission.isScheduleFull(destination, message)) {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, admission.scheduleFull());
         }
         return destinations.admit(destination, message);

@@ -10,6 +10,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.send.LargeUpload;
+import org.larchmq.broker.send.LimitWithReserve;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.ShardState;
@@ -59,9 +60,11 @@ public final class Budgets {
     }
 
     private void addWaiting(List<Budget> all) {
-        all.add(new Budget("delayed messages", state.schedule().size(), maxDelayed, "", "schedule.max"));
+        String reserve = LimitWithReserve.RESERVE;
+        all.add(new Budget("delayed messages", state.schedule().size(), maxDelayed, "", "schedule.max" + reserve));
         int maxHalves = rooms.halves().settings().max();
-        all.add(new Budget("half messages", state.halves().size(), maxHalves, "", "transactional.max"));
+        all.add(new Budget(
+                "half messages", state.halves().messageCount(), maxHalves, "", "transactional.max" + reserve));
     }
 
     private void addTransactions(List<Budget> all) {
@@ -79,7 +82,11 @@ public final class Budgets {
                 .toList());
         all.add(messages(" of one connection", ofSession, StagedShares.OF_SESSION, ", the connection that has most"));
         all.add(new Budget(
-                "branches of distributed transactions", rooms.branches().count(), Branches.LIMIT, "", ""));
+                "branches of distributed transactions",
+                rooms.branches().count(),
+                Branches.LIMIT,
+                "",
+                "a connection 1/10 and a user 1/2 of it"));
     }
 
     private Budget messages(String whose, StagedShares.Share share, int transactions, String which) {

@@ -23,7 +23,7 @@ public final class Admission {
 
     private final CommitLog log;
     private final Schedule schedule;
-    private final int maxDelayed;
+    private final LimitWithReserve delayed;
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
 
@@ -35,7 +35,7 @@ public final class Admission {
     public Admission(CommitLog log, Schedule schedule, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
         this.log = log;
         this.schedule = schedule;
-        this.maxDelayed = maxDelayed;
+        this.delayed = new LimitWithReserve(maxDelayed);
         this.maxMessageBytes = maxMessageBytes;
         this.maxWholeMessageBytes = Math.min(maxMessageBytes, maxEntryBytes - ENTRY_OVERHEAD_BYTES);
     }
@@ -56,7 +56,7 @@ public final class Admission {
             output.refused(sendSequence, ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
             return null;
         }
-        if (isScheduleFull(message)) {
+        if (isScheduleFull(found, message)) {
             output.refused(sendSequence, ErrorCode.LIMIT_REACHED, scheduleFull());
             return null;
         }
@@ -67,13 +67,17 @@ public final class Admission {
     }
 
     /** Whether the message has a delivery time, and so many wait for theirs that it cannot be taken. */
-    public boolean isScheduleFull(MessageRef message) {
-        return message.deliveryTimeMillis() > 0 && schedule.size() >= maxDelayed;
+    public boolean isScheduleFull(Destination destination, MessageRef message) {
+        if (message.deliveryTimeMillis() <= 0) return false;
+        // any client can make thousands of temporary destinations
+        if (destination.kind().isTemporary()) return schedule.size() >= delayed.max();
+        return !delayed.admits(schedule.size(), destination.delayedMessages());
     }
 
     /** Says what to do when {@link #isScheduleFull}. */
     public String scheduleFull() {
-        return maxDelayed + " messages wait for their delivery time, which is schedule.max; cancel some with 'larchmq"
+        return delayed.max()
+                + " messages wait for their delivery time, which is schedule.max; cancel some with 'larchmq"
                 + " schedule cancel', raise it, or send without a delay";
     }
 

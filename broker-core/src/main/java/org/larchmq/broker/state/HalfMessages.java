@@ -218,6 +218,11 @@ public final class HalfMessages implements StatePart {
         return places;
     }
 
+    /** Messages of halves that wait for one destination. */
+    public int messagesFor(int destinationId) {
+        return byDestination.getOrDefault(destinationId, 0);
+    }
+
     /** Whether a half has a message for a destination. */
     public boolean haveMessagesFor(int destinationId) {
         return byDestination.containsKey(destinationId);

@@ -26,12 +26,13 @@ import org.larchmq.message.ErrorCode;
  * in the log until it is decided; what is not, ends with its sessions, see {@link OpenBranches}. Shard thread only.
  */
 public final class Branches {
-    /** Open, prepared and remembered ones together. */
+    /** Open, prepared and remembered ones together; see {@link BranchShares}. */
     public static final int LIMIT = 10_000;
 
     private static final int RECOVERED_AT_ONCE = 500;
 
     private final Transactions room;
+    private final BranchShares shares;
     private final OpenBranches open;
     private final PreparedDecisions decisions;
     private final ShardState state;
@@ -40,8 +41,9 @@ public final class Branches {
 
     public Branches(Transactions room, BranchReturns returns) {
         this.room = room;
-        this.open = new OpenBranches(room, returns);
-        this.decisions = new PreparedDecisions(room, returns);
+        this.shares = new BranchShares(room.shard.state().branches());
+        this.open = new OpenBranches(room, returns, shares);
+        this.decisions = new PreparedDecisions(room, returns, shares);
         this.state = room.shard.state();
         this.journal = room.shard.journal();
         this.cycle = room.shard.cycle();
@@ -63,7 +65,7 @@ public final class Branches {
         }
         OpenBranch branch = start.isJoin()
                 ? joined(client, requestId, start.branch())
-                : begun(client, requestId, start.branch(), start.timeoutMillis());
+                : begun(session, requestId, start.branch(), start.timeoutMillis());
         if (branch == null) return;
         branch.workBegins(session);
         session.workFor(start.transactionId(), branch.staged);
@@ -83,20 +85,18 @@ public final class Branches {
         return branch;
     }
 
-    private OpenBranch begun(Client client, int requestId, BranchId id, int timeoutMillis) {
+    private OpenBranch begun(SessionTransactions session, int requestId, BranchId id, int timeoutMillis) {
+        Client client = session.client();
         if (open.find(id) != null || state.branches().find(id) != null) {
             refuse(client, requestId, ErrorCode.XA_DUPLICATE, "there is a branch " + id + " already");
             return null;
         }
-        if (count() >= LIMIT) {
-            refuse(
-                    client,
-                    requestId,
-                    ErrorCode.LIMIT_REACHED,
-                    "there are " + LIMIT + " branches of distributed transactions, which is the limit; let the"
-                            + " transaction manager recover, or decide them with 'larchmq transactions'");
+        String over = shares.over(client.user(), session.branchShare);
+        if (over != null) {
+            refuse(client, requestId, ErrorCode.LIMIT_REACHED, over);
             return null;
         }
+        shares.begun(id, client.user(), session.branchShare);
         return open.begin(id, client.user(), timeoutMillis);
     }
 

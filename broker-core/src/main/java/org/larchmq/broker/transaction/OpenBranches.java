@@ -28,15 +28,17 @@ final class OpenBranches {
 
     private final Transactions room;
     private final BranchReturns returns;
+    private final BranchShares shares;
     private final CommitCycle cycle;
     private final ShardLoop loop;
     private final Clock clock;
     private final Map<BranchId, OpenBranch> open = new HashMap<>();
     private boolean sweeping;
 
-    OpenBranches(Transactions room, BranchReturns returns) {
+    OpenBranches(Transactions room, BranchReturns returns, BranchShares shares) {
         this.room = room;
         this.returns = returns;
+        this.shares = shares;
         this.cycle = room.shard.cycle();
         this.loop = room.shard.loop();
         this.clock = room.shard.clock();
@@ -64,6 +66,7 @@ final class OpenBranches {
 
     void forget(OpenBranch branch) {
         open.remove(branch.id);
+        shares.release(branch.id);
         for (SessionTransactions participant : branch.participants()) participant.forget(branch.staged);
     }
 
@@ -90,7 +93,7 @@ final class OpenBranches {
         for (OpenBranch branch : List.copyOf(open.values())) {
             if (!branch.remove(session)) continue;
             rollBack(branch, "a connection that worked for it ended before it was prepared");
-            if (!branch.hasParticipants()) open.remove(branch.id);
+            if (!branch.hasParticipants()) forget(branch);
         }
     }
 

@@ -20,14 +20,16 @@ import org.larchmq.message.BranchId;
 final class PreparedDecisions {
     private final Transactions room;
     private final BranchReturns returns;
+    private final BranchShares shares;
     private final ShardState state;
     private final Journal journal;
     /** What prepared branches hold that no entry names, since it would not survive anyway. */
     private final Map<BranchId, BranchHoldings> soft = new HashMap<>();
 
-    PreparedDecisions(Transactions room, BranchReturns returns) {
+    PreparedDecisions(Transactions room, BranchReturns returns, BranchShares shares) {
         this.room = room;
         this.returns = returns;
+        this.shares = shares;
         this.state = room.shard.state();
         this.journal = room.shard.journal();
     }
@@ -47,6 +49,7 @@ final class PreparedDecisions {
         List<FirstOffset> places = state.placesOf(branch.transactionId());
         AckList acknowledged = branch.acknowledged().copy(); // a heuristic decision empties the branch's own
         journal.appendAccepted(new BranchCommitted(branch.transactionId(), isHeuristic, places));
+        shares.release(branch.id());
         returns.settled(acknowledged);
         BranchHoldings held = soft.remove(branch.id());
         if (held != null) held.settleSoft();
@@ -57,6 +60,7 @@ final class PreparedDecisions {
     void rollBack(PreparedBranch branch, boolean isHeuristic) {
         AckList acknowledged = branch.acknowledged().copy(); // a heuristic decision empties the branch's own
         journal.append(new BranchRolledBack(branch.transactionId(), isHeuristic));
+        shares.release(branch.id());
         returns.ofPrepared(acknowledged);
         BranchHoldings held = soft.remove(branch.id());
         if (held != null) room.owed.add(held::giveBackSoft);
@@ -64,6 +68,7 @@ final class PreparedDecisions {
 
     void forget(PreparedBranch branch) {
         journal.append(new BranchForgotten(branch.transactionId()));
+        shares.release(branch.id());
     }
 
     /** A non-persistent message moves from memory to the log, so that the stop does not lose it: not to a branch either. */

@@ -45,6 +45,7 @@ public final class SessionTransactions {
     private final CommitCycle cycle;
     private final Map<Long, OpenTransaction> open = new HashMap<>();
     private final StagedShares.Share share = new StagedShares.Share();
+    final BranchShares.Share branchShare = new BranchShares.Share();
 
     public SessionTransactions(
             Transactions room,
@@ -202,7 +203,7 @@ public final class SessionTransactions {
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "the message at index " + index + ": " + room.admission.tooLarge(message.size()));
         }
-        if (room.admission.isScheduleFull(message)) {
+        if (room.admission.isScheduleFull(destination, message)) {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, room.admission.scheduleFull());
         }
         return destinations.admit(destination, message);

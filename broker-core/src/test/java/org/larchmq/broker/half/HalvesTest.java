@@ -197,4 +197,10 @@ class HalvesTest {
 
         assertThat(reply.code()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     }
+
+    @Test
+    void statusCountsTheMessagesOfHalvesAsTheLimitDoes() {
+        test.prepare(1, 3);
+        assertThat(test.broker.used("half messages")).isEqualTo(3);
+    }
 }

@@ -2,7 +2,6 @@ package org.larchmq.broker.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.BranchStart;
@@ -113,20 +112,5 @@ class BranchWorkTest {
         assertThat(start(first, false, 5).text()).contains("transaction id 5 is in use");
         assertThat(broker.used("branches of distributed transactions")).isZero();
         assertThat(start(first, false, 6).code()).isEqualTo(ErrorCode.OK);
-    }
-
-    @Test
-    void branchesHaveALimitThatEndedOnesMakeRoomIn() {
-        for (int i = 0; i < Branches.LIMIT; i++) {
-            BranchId id = new BranchId(2, ByteBuffer.allocate(4).putInt(i).array(), new byte[0]);
-            first.startBranch(id, false, 100 + i, 0, reply -> {});
-            if (i % 1_000 == 0) broker.run();
-        }
-        Reply refused = start(second, false, 1);
-        assertThat(refused.code()).isEqualTo(ErrorCode.LIMIT_REACHED);
-        assertThat(refused.text()).contains("larchmq transactions");
-        first.disconnect();
-        broker.run();
-        assertThat(start(second, false, 1).code()).isEqualTo(ErrorCode.OK);
     }
 }

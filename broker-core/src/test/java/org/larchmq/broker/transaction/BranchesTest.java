@@ -443,6 +443,7 @@ class BranchesTest {
     void aScanHasMorePagesThanOne() {
         List<BranchId> all = new ArrayList<>();
         for (int i = 0; i < 1201; i++) {
+            if (i == 600) client = broker.connect(); // one connection may not have so many
             BranchId id = new BranchId(7, new byte[] {(byte) (i >> 8), (byte) i}, new byte[0]);
             client.startBranch(id, false, 1000 + i, 0, this::note);
             client.endBranch(id, false, List.of(out), List.of(message(i, true)), this::note);

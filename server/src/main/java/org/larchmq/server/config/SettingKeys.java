@@ -208,7 +208,7 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             Schedule.DEFAULT.max(),
             "Messages that may wait for their delivery time; the next one is refused with an error. Each takes 13 bytes of"
-                    + " memory.");
+                    + " memory. Beyond it a tenth more is kept for destinations that have less than a thousandth of it.");
 
     static final SettingKey CHECK_AFTER = key(
             "transactional.checkAfter",
@@ -236,7 +236,8 @@ public final class SettingKeys {
             "transactional.max",
             WHOLE_NUMBER,
             HalfSettings.DEFAULT.max(),
-            "Half messages that may wait for a decision; the next one is refused with an error.");
+            "Half messages that may wait for a decision; the next one is refused with an error."
+                    + " Beyond it a tenth more is kept for destinations that have less than a thousandth of it.");
 
     static final SettingKey CLUSTER_NAME = auto(
             "cluster.name",

@@ -1,0 +1,74 @@
+package org.larchmq.broker.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.HalfSettings;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.store.io.SimulatedClock;
+import org.larchmq.store.io.SimulatedDisk;
+
+/** An application may use all of schedule.max and transactional.max, and others can still send. */
+class ReserveForOthersTest {
+    private static final int MAX = 2_000;
+    private static final BrokerSettings SETTINGS = SimulatedBroker.SETTINGS
+            .with(new BrokerSettings.Schedule(MAX))
+            .with(new HalfSettings(10_000, 120_000, 20, HalfSettings.Undecided.KEEP, MAX));
+
+    private final SimulatedClock clock = new SimulatedClock();
+    private final SimulatedDisk disk = new SimulatedDisk(1);
+    private SimulatedBroker broker = new SimulatedBroker(disk, clock, false, SETTINGS);
+    private SimulatedClient client = broker.connect();
+    private long sent;
+
+    enum Kind {
+        DELAYED,
+        HALF
+    }
+
+    private ErrorCode send(Kind kind, int handle) {
+        long due = kind == Kind.DELAYED ? clock.currentTimeMillis() + 3_600_000 : 0;
+        byte[] message = SimulatedClient.message(7, ++sent, new byte[1], true, 4, 0, null, due);
+        if (kind == Kind.DELAYED) return broker.receipt(then -> client.send(handle, message, then));
+        return broker.answer(then -> client.prepareHalf("shop", handle, List.of(message), then))
+                .code();
+    }
+
+    /** Sends until the limit is reached; returns how many were taken. */
+    private int takenFor(Kind kind, String queue) {
+        int taken = 0;
+        ErrorCode code = send(kind, client.queue(queue));
+        for (; code == ErrorCode.OK && taken <= MAX; taken++) code = send(kind, client.queue(queue));
+        assertThat(code).isEqualTo(ErrorCode.LIMIT_REACHED);
+        return taken;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void otherDestinationsHaveAThousandthEachAlsoAfterARestart(Kind kind) {
+        assertThat(takenFor(kind, "greedy")).isEqualTo(MAX);
+        assertThat(takenFor(kind, "modest")).isEqualTo(MAX / 1000);
+        broker = new SimulatedBroker(disk.afterPowerLoss(), clock, false, SETTINGS);
+        client = broker.connect();
+        assertThat(takenFor(kind, "greedy")).isZero();
+        assertThat(takenFor(kind, "modest")).isZero();
+        assertThat(takenFor(kind, "another")).isEqualTo(MAX / 1000);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theReserveIsATenthOfTheLimitAndNotForTemporaryDestinations(Kind kind) {
+        takenFor(kind, "greedy");
+        assertThat(send(kind, client.handle(DestinationKind.TEMPORARY_QUEUE, "")))
+                .isNotEqualTo(ErrorCode.OK);
+        int taken = 0;
+        for (int i = 0; i < 110; i++) taken += takenFor(kind, "queue" + i);
+        assertThat(taken).isEqualTo(MAX / 10);
+    }
+}
