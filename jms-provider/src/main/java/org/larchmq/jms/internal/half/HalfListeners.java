@@ -66,7 +66,13 @@ public final class HalfListeners {
 
     /** Answers for a group from now on, in place of an earlier listener. */
     public void listen(String group, Listener listener) throws JMSException {
-        if (listeners.put(group, listener) == null) halves.listen(group, true);
+        if (listeners.put(group, listener) != null) return;
+        try {
+            halves.listen(group, true);
+        } catch (JMSException | RuntimeException e) {
+            listeners.remove(group); // the next call asks again, and a reconnect does not ask for what was refused
+            throw e;
+        }
     }
 
     /** Answers for nobody any more: the connection gets another user. */
