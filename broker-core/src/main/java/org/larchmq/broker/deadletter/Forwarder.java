@@ -54,11 +54,12 @@ public final class Forwarder {
     }
 
     /**
-     * Whether a message may be given up now. Messages in memory are still taken at the disk's high-water mark, so their copies
-     * would fill the space that is kept for acknowledgements.
+     * Whether a message may be given up now. At the disk's high-water mark its copy takes space that is kept for
+     * acknowledgements. A message of the log may use it down to the last quarter: it may keep the oldest segment, or the
+     * messages of its key from being consumed. A message in memory may not, since such messages are still taken.
      */
     public boolean hasRoomFor(WaitingMessage message) {
-        return !message.inMemory() || log.acceptsMessages();
+        return log.acceptsMessages() || !message.inMemory() && log.usableBytes() >= log.reservedBytes() / 4;
     }
 
     /** Puts a message into a queue for those that were given up. One that is gone is settled; a damaged one stays. */

@@ -1,6 +1,5 @@
 package org.larchmq.broker.delivery;
 
-import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.deadletter.Failure;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
@@ -13,9 +12,6 @@ import org.larchmq.store.io.StoreException;
  * which whoever finds them does. Shard thread only.
  */
 public final class ExpiredMessages {
-    /** A message that the log has no room for is looked at again after so long. */
-    static final long AGAIN_MILLIS = TimeUnit.SECONDS.toMillis(1);
-
     private final RedeliveryRules redeliveryRules;
     private final Forwarder forwarder;
 
@@ -32,7 +28,7 @@ public final class ExpiredMessages {
     /**
      * Puts an expired message that nobody holds into the queue for such.
      *
-     * @return false when it has to stay in memory for now, see {@link Forwarder#hasRoomFor}
+     * @return false when it has to stay where it is for now, see {@link Forwarder#hasRoomFor}
      * @throws StoreException when the log has no room; nothing has changed
      */
     public boolean keep(WaitingMessage message) {
@@ -46,15 +42,6 @@ public final class ExpiredMessages {
 
     /** As {@link #keep}, for what is found while messages are handed out: without room it is looked at again later. */
     void keepOrWait(WaitingMessage message, Dispatcher dispatcher) {
-        try {
-            if (keep(message)) return;
-        } catch (StoreException e) {
-            if (!e.error().isPassing()) throw e;
-        }
-        Feed feed = dispatcher.feed(message.subscription());
-        Handout handout = feed.handouts().of(message.priority(), message.inMemory());
-        if (handout.isAvailable(message.queueOffset())) handout.take(message.queueOffset());
-        long again = dispatcher.monotonicMillis() + AGAIN_MILLIS;
-        feed.makeReady(message.priority(), message.queueOffset(), message.inMemory(), again);
+        NoRoom.tryOrWait(message, dispatcher, () -> keep(message));
     }
 }

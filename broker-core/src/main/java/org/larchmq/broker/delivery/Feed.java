@@ -345,7 +345,7 @@ public final class Feed {
             noteReturn(priority, offset, inMemory);
             workAvailable(priority);
         } else {
-            handout.makeReadyLater(offset, readyAtMillis);
+            handout.makeReadyLater(offset, readyAtMillis, dispatcher.monotonicMillis());
             dispatcher.delayed(this);
         }
     }

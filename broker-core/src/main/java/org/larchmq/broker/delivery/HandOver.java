@@ -92,7 +92,10 @@ final class HandOver {
         return false;
     }
 
-    /** Loads the message of the loaded row; false when it is expired (then settled) or damaged (then left alone). */
+    /**
+     * Loads the message of the loaded row; false when it is expired (then settled), out of attempts (then given up) or damaged
+     * (then left alone).
+     */
     boolean load(Lane lane, long offset, boolean inMemory) {
         try {
             message.load(lane, offset, inMemory);
@@ -110,7 +113,10 @@ final class HandOver {
             expire(lane, offset, inMemory);
             return false;
         }
-        return true;
+        int attempts = handouts.of(lane.priority(), inMemory).cursor().attempts(offset);
+        if (attempts == 0) return true;
+        WaitingMessage again = new WaitingMessage(subscription, lane.priority(), offset, inMemory);
+        return !new Redeliveries(dispatcher).giveUpIfSpent(again, attempts, message.keyHash() != 0);
     }
 
     private void expire(Lane lane, long offset, boolean inMemory) {

@@ -1,6 +1,5 @@
 package org.larchmq.broker.delivery;
 
-import java.util.PriorityQueue;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.OffsetSet;
@@ -33,17 +32,9 @@ final class Handout {
     private final OffsetSet returned = new OffsetSet();
     private final OffsetSet passedOver = new OffsetSet();
     private LongConsumer whenSkipped = queueOffset -> {};
-    private final PriorityQueue<Delayed> delayed = new PriorityQueue<>(1);
+    private final RetryTimes delayed = new RetryTimes();
     /** The same messages, to be found by their offsets. */
     private final OffsetSet delayedOffsets = new OffsetSet();
-
-    private record Delayed(long readyAtMillis, long queueOffset) implements Comparable<Delayed> {
-        @Override
-        public int compareTo(Delayed other) {
-            int byTime = Long.compare(readyAtMillis, other.readyAtMillis);
-            return byTime != 0 ? byTime : Long.compare(queueOffset, other.queueOffset);
-        }
-    }
 
     /** Nothing is handed out yet. */
     Handout(Cursor cursor) {
@@ -179,22 +170,20 @@ final class Handout {
     }
 
     /** As {@link #makeReady}, but not before a time. */
-    void makeReadyLater(long queueOffset, long readyAtMillis) {
+    void makeReadyLater(long queueOffset, long readyAtMillis, long nowMillis) {
         if (cursor.isSettled(queueOffset)) return;
-        delayed.add(new Delayed(readyAtMillis, queueOffset));
+        delayed.add(queueOffset, readyAtMillis, nowMillis);
         delayedOffsets.add(queueOffset);
     }
 
     /** Makes ready what has waited long enough. Returns when the next one is due, {@link Long#MAX_VALUE} for never. */
     long releaseDelayed(long nowMillis, LongConsumer released) {
-        while (!delayed.isEmpty() && delayed.peek().readyAtMillis <= nowMillis) {
-            long queueOffset = delayed.poll().queueOffset;
+        return delayed.takeReady(nowMillis, queueOffset -> {
             delayedOffsets.remove(queueOffset);
-            if (cursor.isSettled(queueOffset)) continue; // deleted, moved or expired while it waited
+            if (cursor.isSettled(queueOffset)) return; // deleted, moved or expired while it waited
             returned.add(queueOffset);
             released.accept(queueOffset);
-        }
-        return delayed.isEmpty() ? Long.MAX_VALUE : delayed.peek().readyAtMillis;
+        });
     }
 
     /** Whether {@link #takeNext} may find something below {@code end}. */

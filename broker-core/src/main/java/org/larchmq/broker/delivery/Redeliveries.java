@@ -290,11 +290,13 @@ public final class Redeliveries {
         int attempts = cursor.attempts(offset);
         WaitingMessage message = new WaitingMessage(subscription, priority, offset, false);
         boolean isParked = isParked(message, attempts);
-        if (!isParked && isSpent(subscription, attempts)) {
+        boolean isGivenUp = !isParked && isSpent(subscription, attempts);
+        if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
             giveUp(message, attempts, Attempt.OF_A_BRANCH);
             return;
         }
         long delay = isParked ? 0 : delayAfter(attempts, subscription);
+        if (isGivenUp) delay = NO_ROOM_DELAY_MILLIS;
         logDelay(delay, subscription, priority, OffsetRanges.of(offset));
         makeReadyAfter(delay, subscription, priority, offset, false);
     }
@@ -305,17 +307,40 @@ public final class Redeliveries {
         giveUp(message, message.cursor().attempts(message.queueOffset()), new Attempt("", decided));
     }
 
+    /**
+     * Gives up a message that is about to be handed out although its attempts are used up: the disk had no room for it after
+     * the last one. While there is none, it goes on waiting.
+     *
+     * @return false when it is to be delivered
+     */
+    boolean giveUpIfSpent(WaitingMessage message, int attempts, boolean hasKey) {
+        if (!isSpent(message.subscription(), attempts)) return false;
+        if (hasKey
+                && dispatcher.redeliveryRules().parksKeys(message.subscription().destination()))
+            return false; // see KeyedTurns
+        NoRoom.tryOrWait(message, dispatcher, () -> {
+            boolean hasRoom = dispatcher.forwarder().hasRoomFor(message);
+            if (hasRoom) forward(message, attempts, new Attempt("", OnReturn.NOTHING_SAID));
+            return hasRoom;
+        });
+        return true;
+    }
+
     private void giveUp(WaitingMessage message, int attempts, Attempt attempt) {
+        forward(message, attempts, attempt);
+        dispatcher
+                .feed(message.subscription())
+                .heldKeys()
+                .gaveUp(message.priority(), message.queueOffset(), message.inMemory());
+    }
+
+    private void forward(WaitingMessage message, int attempts, Attempt attempt) {
         OnReturn said = attempt.said;
         String reason = said.isDeadLetter() ? said.deadLetterReason() : Failure.SPENT;
         Destination queue =
                 dispatcher.redeliveryRules().queueOf(message.subscription().destination());
         dispatcher.forwarder().giveUp(message, queue, new Failure(reason, said.cause(), attempts, attempt.consumer));
         message.subscription().destination().count(Traffic.Event.DEAD_LETTERED, 1);
-        dispatcher
-                .feed(message.subscription())
-                .heldKeys()
-                .gaveUp(message.priority(), message.queueOffset(), message.inMemory());
     }
 
     private void letGo(Consumer consumer, long sequence, long readyAtMillis) {

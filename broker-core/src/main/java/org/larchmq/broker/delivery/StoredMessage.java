@@ -28,6 +28,7 @@ final class StoredMessage {
     private int at;
     private int size;
     private int destinationId;
+    private int holderId;
     private String publisher;
     private int payloadAt;
     private int reads;
@@ -80,6 +81,7 @@ final class StoredMessage {
         } else {
             buffer = log.read(row.physicalOffset(), row.sizeBytes());
             payloadAt = buffer.position();
+            holderId = lane.destination().id();
             destinationId = StoredPayload.destinationId(buffer, payloadAt);
             at = StoredPayload.messageAt(buffer, payloadAt);
             size = buffer.limit() - at;
@@ -138,7 +140,7 @@ final class StoredMessage {
     /** Whether it is not to be delivered any more. */
     boolean isExpired(long nowMillis) {
         return Expiry.isOver(buffer, at, nowMillis)
-                && (payloadAt < 0 || !StoredPayload.outlivesExpiration(buffer, payloadAt));
+                && (payloadAt < 0 || !StoredPayload.outlivesExpiration(buffer, payloadAt, holderId));
     }
 
     /** Null when nobody asked when it was stored. */

@@ -160,9 +160,17 @@ public record StoredPayload(
         return (payload.get(at + FLAGS_AT) & FLAG_VOLATILE) != 0;
     }
 
-    /** Whether the message is kept although it expires; {@code at} is where the payload begins. */
-    public static boolean outlivesExpiration(ByteBuffer payload, int at) {
-        return (payload.get(at + FLAGS_AT) & FLAG_OUTLIVES_EXPIRATION) != 0;
+    /**
+     * Whether the message is kept although it expires. A half message that nobody could decide is a dead letter without an entry
+     * of its own: it waits elsewhere than it was sent to.
+     *
+     * @param at       where the payload begins
+     * @param holderId id of the queue or topic that it waits in
+     */
+    public static boolean outlivesExpiration(ByteBuffer payload, int at, int holderId) {
+        int flags = payload.get(at + FLAGS_AT);
+        if ((flags & FLAG_OUTLIVES_EXPIRATION) != 0) return true;
+        return (flags & FLAG_HALF) != 0 && destinationId(payload, at) != holderId;
     }
 
     /** Who published the message, null when the entry does not say; {@code at} is where the payload begins. */

@@ -242,7 +242,9 @@ public final class ExpirySweep {
         }
         int at = StoredPayload.messageAt(stored, stored.position());
         long expiration = MessageLayout.expirationMillis(stored, at);
-        if (expiration == 0 || StoredPayload.outlivesExpiration(stored, stored.position())) return;
+        if (expiration == 0
+                || StoredPayload.outlivesExpiration(
+                        stored, stored.position(), lane.destination().id())) return;
         if (!Expiry.isOver(stored, at, nowMillis)) {
             earliest = Math.min(earliest, expiration);
             return;

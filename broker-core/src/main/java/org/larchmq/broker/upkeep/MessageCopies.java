@@ -91,7 +91,8 @@ final class MessageCopies {
         boolean isVolatile = ShardState.isVolatile(row.flags());
         boolean lost = isVolatile && place < lane.volatileLostBelow();
         boolean expired = Expiry.isOver(stored, at, clockMillis.getAsLong())
-                && !StoredPayload.outlivesExpiration(stored, 0)
+                && !StoredPayload.outlivesExpiration(
+                        stored, 0, lane.destination().id())
                 && !dispatcher.expired().areKept(lane.destination());
         for (Subscription subscription : lane.destination().subscriptions()) {
             // such a one is never handed out (7.9), and might be taken for a younger message at its new place

@@ -101,8 +101,8 @@ class HandoutTest {
     @Test
     void aBackOffKeepsAMessageFromEverybodyUntilItIsOver() {
         for (int i = 0; i < 3; i++) handout.takeNext(3);
-        handout.makeReadyLater(2, 100);
-        handout.makeReadyLater(0, 200);
+        handout.makeReadyLater(2, 100, 0);
+        handout.makeReadyLater(0, 200, 0);
         List<Long> released = new ArrayList<>();
         assertThat(handout.isAvailable(2)).isFalse();
         assertThat(handout.releaseDelayed(99, released::add)).isEqualTo(100);
@@ -160,5 +160,24 @@ class HandoutTest {
         assertThat(handout.next()).isEqualTo(10);
         assertThat(handout.mayHaveWork(10)).isFalse();
         assertThat(handout.mayHaveWork(11)).isTrue();
+    }
+
+    @Test
+    void manyDelayedMessagesShareFewTimesAndAreNeverEarlyAndHardlyLate() {
+        int count = 200_000;
+        long step = 10_007;
+        for (int i = 0; i < count; i++) handout.makeReadyLater(handout.takeNext(count), (i + 1) * step, 0);
+        List<Long> released = new ArrayList<>();
+        int times = 0;
+        for (long now = 0; now != Long.MAX_VALUE; times++) {
+            long at = now;
+            now = handout.releaseDelayed(now, offset -> {
+                long wanted = (offset + 1) * step;
+                if (at < wanted || at > wanted + wanted / 32) throw new AssertionError(wanted + " came at " + at);
+                released.add(offset);
+            });
+        }
+        assertThat(new TreeSet<>(released)).hasSize(count).hasSameSizeAs(released);
+        assertThat(times).isLessThan(2_000);
     }
 }

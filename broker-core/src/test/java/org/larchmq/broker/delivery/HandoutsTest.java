@@ -62,9 +62,9 @@ class HandoutsTest {
 
     @Test
     void theNextDelayIsTheEarlierOneOfLogAndMemory() {
-        handouts.logged(4).makeReadyLater(3, 100);
-        handouts.logged(4).makeReadyLater(4, 300);
-        handouts.inMemory(4).makeReadyLater(7, 200);
+        handouts.logged(4).makeReadyLater(3, 100, 0);
+        handouts.logged(4).makeReadyLater(4, 300, 0);
+        handouts.inMemory(4).makeReadyLater(7, 200, 0);
         List<String> released = new ArrayList<>();
         long[] due = new long[4];
         for (int i = 0; i < due.length; i++) {

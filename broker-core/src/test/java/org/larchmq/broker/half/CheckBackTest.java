@@ -16,6 +16,8 @@ import org.larchmq.broker.session.HalfRequest.Knowledge;
 import org.larchmq.broker.session.HalfRequest.Listen;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.upkeep.Filling;
+import org.larchmq.message.DestinationKind;
 
 /** Who is asked about a half that nobody has decided, when, and how often. */
 class CheckBackTest {
@@ -159,5 +161,33 @@ class CheckBackTest {
         List<HalfCheck> later = test.listen(member(), GROUP, Knowledge.UNKNOWN);
         timesOfQuestions(later, 60_000);
         assertThat(later).extracting(HalfCheck::checks).containsExactly(1, 2);
+    }
+
+    @Test
+    void aHalfThatNobodyCouldDecideDoesNotExpireAmongTheDeadLetters() {
+        SimulatedClient member = member();
+        test.listen(member, GROUP, Knowledge.UNKNOWN);
+        long expiration = test.clock.currentTimeMillis() + 5_000;
+        byte[] message = SimulatedClient.message(HalfFixture.PRODUCER, 1, new byte[1], true, 4, expiration);
+        test.broker.answer(then -> test.sender.prepareHalf(GROUP, test.orders, List.of(message), then));
+        test.sender.disconnect();
+        for (int i = 0; i < 100; i++) test.broker.advance(CHECK_AFTER);
+        Filling.fill(test.broker, member, 8 << 20, 60_000);
+        assertThat(test.broker.shard.log().startOffset()).as("it was moved").isPositive();
+
+        member.consume(1, DestinationKind.QUEUE, "DLQ", "", 10, reply -> {});
+        test.broker.run();
+        assertThat(member.deliveries).hasSize(1);
+        assertThat(member.deliveries.get(0).trail().outlivesExpiration()).isTrue();
+    }
+
+    @Test
+    void aHalfThatIsCommittedExpiresLikeAnyMessage() {
+        long expiration = test.clock.currentTimeMillis() + 5_000;
+        byte[] message = SimulatedClient.message(HalfFixture.PRODUCER, 1, new byte[1], true, 4, expiration);
+        test.broker.answer(then -> test.sender.prepareHalf(GROUP, test.orders, List.of(message), then));
+        test.decide(1, Knowledge.COMMITTED);
+        test.broker.advance(6_000);
+        assertThat(test.delivered()).isEmpty();
     }
 }

@@ -1114,6 +1114,11 @@ final class ShardCrashRun {
             broker.run();
         }
         if (!last.unsettled.isEmpty()) throw new AssertionError("more came after everything");
+        if (mayRefuse()) broker.advance(10_000); // what a full disk kept from the dead letters is given up then
+        while (!last.unsettled.isEmpty()) {
+            last.acknowledge();
+            broker.run();
+        }
         add(of(Op.DRAINED, Phase.OK));
     }
 

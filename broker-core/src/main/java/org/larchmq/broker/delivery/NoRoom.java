@@ -1,0 +1,27 @@
+package org.larchmq.broker.delivery;
+
+import java.util.function.BooleanSupplier;
+import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.store.io.StoreException;
+
+/** Puts off messages that are found for another queue while they are handed out, when the log has no room for their copies. */
+final class NoRoom {
+    /** Such a message is looked at again after so long. */
+    static final long AGAIN_MILLIS = 1_000;
+
+    private NoRoom() {}
+
+    /** @param forwarding puts the message into the other queue; says false, or throws, when there is no room */
+    static void tryOrWait(WaitingMessage message, Dispatcher dispatcher, BooleanSupplier forwarding) {
+        try {
+            if (forwarding.getAsBoolean()) return;
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+        }
+        Feed feed = dispatcher.feed(message.subscription());
+        Handout handout = feed.handouts().of(message.priority(), message.inMemory());
+        if (handout.isAvailable(message.queueOffset())) handout.take(message.queueOffset());
+        long again = dispatcher.monotonicMillis() + AGAIN_MILLIS;
+        feed.makeReady(message.priority(), message.queueOffset(), message.inMemory(), again);
+    }
+}
