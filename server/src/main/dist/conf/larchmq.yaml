@@ -23,6 +23,10 @@ network:
   ## Event loops that serve connections; the first of them also runs the shard.
   # ioThreads: 1
 
+  ## Whether event loops stay awake for up to 50 microseconds while requests follow each other
+  ## closely. Blocking sends are faster then, and take more processor time.
+  # poll: true
+
   ## Connections at the same time; the next one is refused with an error.
   # maxConnections: 10000
 

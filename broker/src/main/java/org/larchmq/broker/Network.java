@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.protocol.net.BriefPolling;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +29,8 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
     static Network open(BrokerSettings settings) throws BrokerStartException, InterruptedException {
         long memoryBytes = DirectMemory.shareOfClients(
                 Broker.directMemoryBytes(), settings.store().tailMemoryBytes());
-        IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         var loops = new MultiThreadIoEventLoopGroup(
-                settings.network().ioThreads(), new DefaultThreadFactory("larchmq-io"), io);
+                settings.network().ioThreads(), new DefaultThreadFactory("larchmq-io"), io(settings.network()));
         ClientPorts clients = null;
         try {
             EventLoop shardLoop = loops.next();
@@ -39,6 +39,12 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
         } finally {
             if (clients == null) close(loops);
         }
+    }
+
+    private static IoHandlerFactory io(BrokerSettings.Network settings) {
+        if (!Epoll.isAvailable()) return NioIoHandler.newFactory();
+        if (!settings.poll() || Runtime.getRuntime().availableProcessors() == 1) return EpollIoHandler.newFactory();
+        return EpollIoHandler.newFactory(0, () -> new BriefPolling(System::nanoTime));
     }
 
     boolean isOwnThread() {

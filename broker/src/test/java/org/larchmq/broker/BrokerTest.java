@@ -105,7 +105,8 @@ class BrokerTest {
                     network.handshakeTimeoutMillis(),
                     network.heartbeatMillis(),
                     network.sendWindowBytes(),
-                    network.compression());
+                    network.compression(),
+                    true);
             assertThatThrownBy(() -> Broker.startInMemory(settings.with(changed), CAPACITY))
                     .isInstanceOf(BrokerStartException.class)
                     .hasMessageContaining("network.host '" + host + "'");

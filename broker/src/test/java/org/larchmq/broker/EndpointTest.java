@@ -37,7 +37,7 @@ class EndpointTest {
     void start() throws Exception {
         settings = BrokerSettings.defaults(directory)
                 .with(new BrokerSettings.Network(
-                        "127.0.0.1", 0, 2, 4, 10_000, 30_000, 1 << 20, Compression.LZ4.number()))
+                        "127.0.0.1", 0, 2, 4, 10_000, 30_000, 1 << 20, Compression.LZ4.number(), true))
                 .with(new BrokerSettings.Limits(4096, 1 << 20, 100, 1 << 20, 10, 10, 10))
                 .with((user, password) -> switch (user) {
                     case "late" -> CompletableFuture.failedFuture(new RejectedExecutionException("too many wait"));
@@ -299,7 +299,7 @@ class EndpointTest {
 
     @Test
     void anAddressThatOtherMachinesReachIsRefusedWithoutTls() {
-        var open = settings.with(new BrokerSettings.Network("0.0.0.0", 0, 1, 4, 10_000, 0, 1 << 20, 0));
+        var open = settings.with(new BrokerSettings.Network("0.0.0.0", 0, 1, 4, 10_000, 0, 1 << 20, 0, true));
         assertThatThrownBy(() -> Broker.start(open)).hasMessageContaining("TLS");
     }
 

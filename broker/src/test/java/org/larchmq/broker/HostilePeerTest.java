@@ -33,7 +33,7 @@ class HostilePeerTest {
     @BeforeEach
     void start() throws Exception {
         broker = Broker.start(BrokerSettings.defaults(directory)
-                .with(new BrokerSettings.Network("127.0.0.1", 0, 2, 400, 10_000, 0, 1 << 20, 0))
+                .with(new BrokerSettings.Network("127.0.0.1", 0, 2, 400, 10_000, 0, 1 << 20, 0, true))
                 .with((user, password) ->
                         user.equals("late") ? lateAnswer : CompletableFuture.completedFuture(user.isEmpty())));
     }

@@ -120,6 +120,7 @@ public record BrokerSettings(
      * @param heartbeatMillis        silence after which a peer is asked, and after three of which it is given up
      * @param sendWindowBytes        unconfirmed bytes of messages one connection may have under way
      * @param compression            how clients may compress the bodies of what they send, a set of {@link Compression}
+     * @param poll                   whether event loops stay awake for up to 50 µs while requests follow each other closely
      */
     public record Network(
             String host,
@@ -129,9 +130,10 @@ public record BrokerSettings(
             int handshakeTimeoutMillis,
             int heartbeatMillis,
             int sendWindowBytes,
-            int compression) {
+            int compression,
+            boolean poll) {
         public static final Network DEFAULT =
-                new Network("127.0.0.1", 5680, 1, 10_000, 10_000, 30_000, 8 << 20, Compression.ALL);
+                new Network("127.0.0.1", 5680, 1, 10_000, 10_000, 30_000, 8 << 20, Compression.ALL, true);
 
         public Network {
             Objects.requireNonNull(host, "host");
@@ -166,7 +168,8 @@ public record BrokerSettings(
                     handshakeTimeoutMillis,
                     heartbeatMillis,
                     sendWindowBytes,
-                    compression);
+                    compression,
+                    poll);
         }
 
         public Network withCompression(int changed) {
@@ -178,7 +181,8 @@ public record BrokerSettings(
                     handshakeTimeoutMillis,
                     heartbeatMillis,
                     sendWindowBytes,
-                    changed);
+                    changed,
+                    poll);
         }
     }
 

@@ -71,7 +71,8 @@ class BrokerSettingsTest {
                         network.handshakeTimeoutMillis(),
                         network.heartbeatMillis(),
                         (int) value,
-                        network.compression());
+                        network.compression(),
+                        true);
             case "limits.maxMessage" ->
                 new Limits(
                         (int) value,

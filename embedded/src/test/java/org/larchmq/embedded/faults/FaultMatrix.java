@@ -60,7 +60,8 @@ final class FaultMatrix implements AutoCloseable {
                 before.handshakeTimeoutMillis(),
                 heartbeatMillis,
                 before.sendWindowBytes(),
-                before.compression());
+                before.compression(),
+                true);
     }
 
     ExecutorService threads() {

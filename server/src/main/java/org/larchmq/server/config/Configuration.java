@@ -247,7 +247,8 @@ public final class Configuration {
                 wholeNumber(SettingKeys.HANDSHAKE_TIMEOUT),
                 wholeNumber(SettingKeys.HEARTBEAT),
                 wholeNumber(SettingKeys.SEND_WINDOW),
-                wholeNumber(SettingKeys.COMPRESSION));
+                wholeNumber(SettingKeys.COMPRESSION),
+                isOn(SettingKeys.POLL));
     }
 
     private TlsSettings tls(Path dataDirectory) {

@@ -58,6 +58,12 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             Network.DEFAULT.ioThreads(),
             "Event loops that serve connections; the first of them also runs the shard.");
+    static final SettingKey POLL = key(
+            "network.poll",
+            SWITCH,
+            Network.DEFAULT.poll(),
+            "Whether event loops stay awake for up to 50 microseconds while requests follow each other closely. Blocking sends are"
+                    + " faster then, and take more processor time.");
     static final SettingKey MAX_CONNECTIONS = key(
             "network.maxConnections",
             WHOLE_NUMBER,

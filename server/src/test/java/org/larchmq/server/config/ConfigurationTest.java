@@ -54,6 +54,7 @@ class ConfigurationTest {
         texts.put("network.tlsPort", "1012");
         texts.put("network.insecure", "true");
         texts.put("network.ioThreads", "102");
+        texts.put("network.poll", "false");
         texts.put("network.maxConnections", "1003");
         texts.put("network.handshakeTimeout", "1004ms");
         texts.put("network.heartbeat", "1005ms");
