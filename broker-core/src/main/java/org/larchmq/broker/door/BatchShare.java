@@ -7,23 +7,19 @@ import org.larchmq.broker.session.Client;
  * What one session has of the batch that is not committed. One that adds more than a little to a batch that is large
  * already is held until it is committed, whatever its client keeps to: all others wait for the same flush. Shard thread only.
  */
-public final class BatchShare {
-    /**
-     * Bytes of a batch beyond which sessions that have more than a small share of it wait for its flush. The shard's thread
-     * writes a batch in one piece, and everybody's answers wait for it: a few milliseconds for this much.
-     */
-    public static final long BATCH_BYTES = 1 << 20;
-
+final class BatchShare {
     /** The share that every session may have of a batch, however large it is. */
     private static final long SMALL_SHARE_BYTES = 64 << 10;
 
     private final Client client;
     private final CommitCycle cycle;
+    private final BatchLimit limit;
     private long bytes;
-    private long batch;
+    private long batch = -1;
     private boolean isHeld;
 
-    BatchShare(Client client, CommitCycle cycle) {
+    BatchShare(Client client, CommitCycle cycle, BatchLimit limit) {
+        this.limit = limit;
         this.client = client;
         this.cycle = cycle;
     }
@@ -31,11 +27,12 @@ public final class BatchShare {
     /** A request of the session has made the log longer. */
     void add(long more) {
         if (batch != cycle.batches()) {
+            limit.writes(cycle.batches(), batch);
             batch = cycle.batches();
             bytes = 0;
         }
         bytes += more;
-        if (bytes <= SMALL_SHARE_BYTES || cycle.bytesOfNextBatch() <= BATCH_BYTES) return;
+        if (bytes <= SMALL_SHARE_BYTES || cycle.bytesOfNextBatch() <= limit.bytes()) return;
         if (isHeld || client.hasEnded()) return;
         isHeld = true;
         client.output().hold();

@@ -51,7 +51,7 @@ public final class OpenSession implements BrokerSession {
         this.client = client;
         this.cycle = rooms.shard().cycle();
         this.log = rooms.shard().log();
-        this.share = new BatchShare(client, cycle);
+        this.share = new BatchShare(client, cycle, sessions.batchLimit());
         this.destinations = rooms.topology().of(client, rooms.guard().enter(client), cycle);
         this.sends = rooms.sends().of(client, destinations);
         this.consumers = rooms.consumers().of(client, destinations);

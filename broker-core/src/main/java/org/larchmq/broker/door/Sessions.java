@@ -10,7 +10,13 @@ import org.larchmq.message.ProtocolException;
 /** The sessions that are open. Shard thread only. */
 public final class Sessions {
     private final Map<Long, OpenSession> open = new LinkedHashMap<>();
+    private final BatchLimit batchLimit = new BatchLimit();
     private long soFar;
+
+    /** Returns the limit of a batch, which depends on how many sessions write. */
+    public BatchLimit batchLimit() {
+        return batchLimit;
+    }
 
     /** Number of the next session, from 1. */
     long nextNumber() {

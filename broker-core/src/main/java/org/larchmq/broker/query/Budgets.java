@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.broker.consume.SelectorTexts;
 import org.larchmq.broker.delivery.Dispatcher;
-import org.larchmq.broker.door.BatchShare;
 import org.larchmq.broker.door.OpenSession;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
@@ -124,7 +123,7 @@ public final class Budgets {
         all.add(new Budget(
                 "bytes of the batch that is not written",
                 rooms.shard().cycle().bytesOfNextBatch(),
-                BatchShare.BATCH_BYTES,
+                sessions.batchLimit().bytes(),
                 "bytes",
                 "beyond it connections that add much wait for its flush"));
         all.add(new Budget(

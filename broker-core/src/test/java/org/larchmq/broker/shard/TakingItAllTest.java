@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.consume.SelectorTexts;
-import org.larchmq.broker.door.BatchShare;
+import org.larchmq.broker.door.BatchLimit;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.message.ByteWriter;
@@ -138,7 +138,7 @@ class TakingItAllTest {
         int parts = 0;
         for (; !bulk.isHeld && parts < 20; parts++) bulk.part(parts * size, large, body + parts * size, size);
         assertThat(broker.used("bytes of the batch that is not written"))
-                .isBetween(BatchShare.BATCH_BYTES, BatchShare.BATCH_BYTES + 2L * size);
+                .isBetween(BatchLimit.USUAL_BYTES, BatchLimit.USUAL_BYTES + 2L * size);
         broker.run();
         assertThat(bulk.isHeld).isFalse();
         assertThat(broker.shard.log().flushedOffset()).isGreaterThan((long) parts * size);
@@ -217,7 +217,7 @@ class TakingItAllTest {
             }
         }
         assertThat(bulk).allMatch(client -> client.isHeld);
-        assertThat(broker.shard.log().endOffset() - before).isLessThan(BatchShare.BATCH_BYTES + 20 * 110_000);
+        assertThat(broker.shard.log().endOffset() - before).isLessThan(BatchLimit.USUAL_BYTES + 20 * 110_000);
         honest.send(quiet, SimulatedClient.message(6, 1, new byte[100], true, 4, 0), code -> {});
         assertThat(honest.isHeld).as("what adds little goes on").isFalse();
         broker.run();
@@ -235,7 +235,7 @@ class TakingItAllTest {
             bulk.send(orders, SimulatedClient.message(5, sent, new byte[100_000], true, 4, 0), code -> {});
         }
         assertThat(broker.used("bytes of the batch that is not written"))
-                .isBetween(BatchShare.BATCH_BYTES, BatchShare.BATCH_BYTES + 300_000L);
+                .isBetween(BatchLimit.USUAL_BYTES, BatchLimit.USUAL_BYTES + 300_000L);
         honest.send(honest.queue("orders"), SimulatedClient.message(6, 1, new byte[100], true, 4, 0), code -> {});
         assertThat(honest.isHeld).isFalse();
         bulk.disconnect();

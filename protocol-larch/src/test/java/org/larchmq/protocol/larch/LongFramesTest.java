@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
-import org.larchmq.broker.door.BatchShare;
+import org.larchmq.broker.door.BatchLimit;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.ByteWriter;
@@ -82,7 +82,7 @@ class LongFramesTest {
         int batches = 1;
         for (; !handle(FrameType.PART, frame, () -> client.isHeld); batches++) {
             assertThat(broker.used("bytes of the batch that is not written"))
-                    .isLessThan(BatchShare.BATCH_BYTES + 2 * Protocol.PART_BYTES);
+                    .isLessThan(BatchLimit.USUAL_BYTES + 2 * Protocol.PART_BYTES);
             broker.run();
         }
         assertThat(batches).isGreaterThan(2);
