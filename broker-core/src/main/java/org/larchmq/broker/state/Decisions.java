@@ -117,9 +117,12 @@ final class Decisions {
     List<FirstOffset> placesOf(long transactionId) {
         Set<Long> seen = new HashSet<>();
         List<FirstOffset> places = new ArrayList<>(1);
+        long lastLane = -1;
         for (StagedMessage message : open.of(transactionId)) {
-            if (message.deliverAtMillis() != 0) continue;
-            if (!seen.add(Queues.idOf(message.destinationId(), message.priority()))) continue;
+            long lane = Queues.idOf(message.destinationId(), message.priority());
+            if (lane == lastLane || message.deliverAtMillis() != 0) continue;
+            lastLane = lane;
+            if (!seen.add(lane)) continue;
             long next = messages.nextPlace(message.destinationId(), message.priority());
             places.add(new FirstOffset(message.destinationId(), message.priority(), next));
         }

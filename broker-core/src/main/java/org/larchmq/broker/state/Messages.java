@@ -94,9 +94,6 @@ final class Messages {
     /** The messages of a transaction that is committed go where they belong. */
     void publish(List<StagedMessage> staged, List<FirstOffset> places) {
         queues.fillUpTo(places);
-        for (StagedMessage each : staged) {
-            if (each.deliverAtMillis() == 0) queues.append(NewMessage.of(each), Queues.NEXT);
-            else schedule.add(NewMessage.of(each));
-        }
+        for (int i = 0; i < staged.size(); i++) publish(message.set(staged.get(i)), Queues.NEXT);
     }
 }

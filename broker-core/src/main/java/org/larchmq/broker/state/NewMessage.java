@@ -62,18 +62,18 @@ final class NewMessage {
         return expiration == NEVER ? deliveryTime : Math.min(deliveryTime, expiration);
     }
 
-    static NewMessage of(StagedMessage staged) {
-        NewMessage message = new NewMessage().at(staged.physicalOffset(), staged.entryBytes());
-        message.destinationId = staged.destinationId();
-        message.priority = staged.priority();
-        message.isVolatile = staged.isVolatile();
-        message.tagHash = staged.tagHash();
-        message.keyHash = staged.keyHash();
-        message.expirationMillis = AT_ANY_TIME;
-        message.deliverAtMillis = staged.deliverAtMillis();
-        message.producerId = staged.producerId();
-        message.sequence = staged.sequence();
-        return message;
+    /** Takes a message of a transaction that is committed. */
+    NewMessage set(StagedMessage staged) {
+        destinationId = staged.destinationId();
+        priority = staged.priority();
+        isVolatile = staged.isVolatile();
+        tagHash = staged.tagHash();
+        keyHash = staged.keyHash();
+        expirationMillis = staged.mayExpire() ? AT_ANY_TIME : NEVER;
+        deliverAtMillis = staged.deliverAtMillis();
+        producerId = staged.producerId();
+        sequence = staged.sequence();
+        return at(staged.physicalOffset(), staged.entryBytes());
     }
 
     static NewMessage of(DueMessages.Due due) {
@@ -100,6 +100,7 @@ final class NewMessage {
                 destinationId,
                 priority,
                 isVolatile,
+                expirationMillis != NEVER,
                 physicalOffset,
                 entryBytes,
                 tagHash,

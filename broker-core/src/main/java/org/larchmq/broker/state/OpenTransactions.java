@@ -178,7 +178,8 @@ public final class OpenTransactions implements StatePart {
         outdated.sort(Comparator.comparingLong(CatalogKey::id));
         for (CatalogKey key : outdated) {
             ByteReader in = new ByteReader(ByteBuffer.wrap(records.get(key)));
-            while (in.remaining() > 0) read(in);
+            read(in);
+            in.end();
             nextRecord = key.id() + 1;
         }
     }

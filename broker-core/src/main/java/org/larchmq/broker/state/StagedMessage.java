@@ -7,6 +7,7 @@ import org.larchmq.message.ByteWriter;
 /**
  * A message of an open transaction or a prepared branch: in the log, and in no queue yet.
  *
+ * @param mayExpire       whether it has a time to live
  * @param keyHash         as in {@link RowFlags#keyHash}
  * @param deliverAtMillis 0 when it becomes visible with the commit
  * @param producerId      with the sequence its identity, when it is delayed; otherwise 0
@@ -16,6 +17,7 @@ record StagedMessage(
         int destinationId,
         int priority,
         boolean isVolatile,
+        boolean mayExpire,
         long physicalOffset,
         int entryBytes,
         int tagHash,
@@ -24,6 +26,11 @@ record StagedMessage(
         long producerId,
         long sequence) {
     static final int FEWEST_BYTES = 34;
+    static final int VOLATILE = 1, MAY_EXPIRE = 2;
+
+    int flags() {
+        return (isVolatile ? VOLATILE : 0) | (mayExpire ? MAY_EXPIRE : 0);
+    }
 
     /** The same message after its entry was copied. */
     StagedMessage movedTo(long newOffset, int newEntryBytes) {
@@ -31,6 +38,7 @@ record StagedMessage(
                 destinationId,
                 priority,
                 isVolatile,
+                mayExpire,
                 newOffset,
                 newEntryBytes,
                 tagHash,
@@ -46,7 +54,7 @@ record StagedMessage(
     }
 
     private void write(ByteWriter out) {
-        out.putInt(destinationId).putByte(priority).putByte(isVolatile ? 1 : 0);
+        out.putInt(destinationId).putByte(priority).putByte(flags());
         out.putLong(physicalOffset).putInt(entryBytes).putInt(tagHash).putInt(keyHash);
         out.putLong(deliverAtMillis);
         if (deliverAtMillis != 0) out.putLong(producerId).putLong(sequence);
@@ -59,7 +67,9 @@ record StagedMessage(
     private static StagedMessage read(ByteReader in) {
         int destinationId = in.getInt();
         int priority = in.getByte();
-        boolean isVolatile = in.getByte() != 0;
+        int flags = in.getByte();
+        boolean isVolatile = (flags & VOLATILE) != 0;
+        boolean mayExpire = (flags & MAY_EXPIRE) != 0;
         long physicalOffset = in.getLong();
         int entryBytes = in.getInt();
         int tagHash = in.getInt();
@@ -71,6 +81,7 @@ record StagedMessage(
                 destinationId,
                 priority,
                 isVolatile,
+                mayExpire,
                 physicalOffset,
                 entryBytes,
                 tagHash,

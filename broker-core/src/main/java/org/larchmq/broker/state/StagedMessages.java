@@ -16,8 +16,9 @@ import org.larchmq.message.ByteWriter;
  * Shard thread only.
  *
  * <pre>
- * piece: transactionId 8, messages 4, per message: destinationId 4, priority 1, volatile 1, physicalOffset 8, entryBytes 4,
- *        tagHash 4, keyHash 4, deliverAt 8 (0 with the commit), with a deliverAt also: producerId 8, sequence 8
+ * piece: transactionId 8, messages 4, per message: destinationId 4, priority 1, flags 1 (1 volatile, 2 may expire),
+ *        physicalOffset 8, entryBytes 4, tagHash 4, keyHash 4, deliverAt 8 (0 with the commit), with a deliverAt also:
+ *        producerId 8, sequence 8
  * </pre>
  */
 final class StagedMessages extends AbstractList<StagedMessage> implements RandomAccess {

@@ -10,7 +10,7 @@ import java.util.RandomAccess;
  * for each message. Shard thread only.
  *
  * <pre>
- * row:   physicalOffset | destinationId, entryBytes | tagHash, keyHash | priority, volatile
+ * row:   physicalOffset | destinationId, entryBytes | tagHash, keyHash | priority, flags
  * delay: deliverAtMillis | producerId | sequence
  * </pre>
  */
@@ -34,7 +34,8 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
         return new StagedMessage(
                 high(rows[row + 1]),
                 high(rows[row + 3]),
-                (int) rows[row + 3] != 0,
+                (rows[row + 3] & StagedMessage.VOLATILE) != 0,
+                (rows[row + 3] & StagedMessage.MAY_EXPIRE) != 0,
                 rows[row],
                 (int) rows[row + 1],
                 high(rows[row + 2]),
@@ -46,7 +47,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
 
     @Override
     public boolean add(StagedMessage message) {
-        if (size == capacity()) resize(Math.max(8, 2 * size));
+        if (size == capacity()) resize(Math.max(16, 4 * size));
         put(size++, message);
         return true;
     }
@@ -77,7 +78,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
         rows[row] = message.physicalOffset();
         rows[row + 1] = pair(message.destinationId(), message.entryBytes());
         rows[row + 2] = pair(message.tagHash(), message.keyHash());
-        rows[row + 3] = pair(message.priority(), message.isVolatile() ? 1 : 0);
+        rows[row + 3] = pair(message.priority(), message.flags());
         if (delays == null && message.deliverAtMillis() == 0) return;
         if (delays == null) delays = new long[capacity() * DELAY_WORDS];
         int delay = index * DELAY_WORDS;

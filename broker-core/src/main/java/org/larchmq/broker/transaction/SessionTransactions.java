@@ -213,8 +213,12 @@ public final class SessionTransactions {
     private boolean fitsOneEntry(long logId, int count, Settling settling, Messages messages) {
         if (journal.fitsOneEntry(count, settling.logged())) return true;
         Set<Long> places = new HashSet<>();
-        messages.forEach((number, message) -> places.add((long) number << 4 | message.priority()));
+        messages.forEach((number, message) -> places.add(laneOf(number, message)));
         return journal.fitsOneEntry(places.size() + state.openTransactions().destinationsOf(logId), settling.logged());
+    }
+
+    private static long laneOf(int destination, MessageRef message) {
+        return (long) destination << 4 | message.priority();
     }
 
     private void write(long transactionId, long logId, Long namedBy, Settling settling, Messages messages) {
@@ -227,11 +231,13 @@ public final class SessionTransactions {
             if (e.error().isPassing()) room.owed.add(() -> journal.append(new TransactionRolledBack(logId)));
             throw e;
         }
+        long[] lastLane = {-1}; // one reservation covers all that the commit has put there
         messages.forEach((number, message) -> {
+            long lane = laneOf(number, message);
+            if (lane == lastLane[0] || message.deliveryTimeMillis() != 0) return;
+            lastLane[0] = lane;
             Destination destination = state.destination(number);
-            if (destination != null && message.deliveryTimeMillis() == 0) {
-                room.writer.reserveDelivery(destination, message.priority());
-            }
+            if (destination != null) room.writer.reserveDelivery(destination, message.priority());
         });
         room.delayed.start();
     }

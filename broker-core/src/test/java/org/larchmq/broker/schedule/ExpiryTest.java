@@ -131,6 +131,16 @@ class ExpiryTest {
         assertThat(unsettled(false, "mixed")).isEqualTo(250);
     }
 
+    /** Otherwise a backlog that was sent in transactions is read from the disk once more, and again after each start. */
+    @Test
+    void committedMessagesWithoutATimeToLiveAreNotLookedAt() {
+        byte[] message = SimulatedClient.message(7, next++, new byte[10], true, 4, 0);
+        client.commit(1, List.of(client.queue("lasting")), List.of(message), reply -> {});
+        broker.run();
+        assertThat(unsettled(false, "lasting")).isEqualTo(1);
+        assertThat(broker.shard.state().expiring().all()).isEmpty();
+    }
+
     @Test
     void butNotWhatAConsumerHasUntilItGivesItBack() {
         client.consume(1, DestinationKind.QUEUE, "held", "", 10, reply -> {});

@@ -27,7 +27,7 @@ class OpenTransactionsTest {
     private final Map<CatalogKey, byte[]> catalog = new HashMap<>();
 
     private static StagedMessage message(int destinationId, long physicalOffset) {
-        return new StagedMessage(destinationId, 4, false, physicalOffset, 100, -1, 5, 0, 0, 0);
+        return new StagedMessage(destinationId, 4, false, false, physicalOffset, 100, -1, 5, 0, 0, 0);
     }
 
     private static List<StagedMessage> readBack(ByteWriter written, int records) {
@@ -48,8 +48,8 @@ class OpenTransactionsTest {
 
     @Test
     void aRecordHasTheseBytes() {
-        open.add(7, new StagedMessage(258, 9, true, 0x0102030405060708L, 77, -2, 0x0ABCDEF0, 0, 0, 0));
-        open.add(7, new StagedMessage(1, 0, false, 16, 32, 3, 0, 1000, 12, 11));
+        open.add(7, new StagedMessage(258, 9, true, false, 0x0102030405060708L, 77, -2, 0x0ABCDEF0, 0, 0, 0));
+        open.add(7, new StagedMessage(1, 0, false, false, 16, 32, 3, 0, 1000, 12, 11));
         ByteWriter out = new ByteWriter(64);
         open.write(out, () -> {}, () -> {});
         assertThat(HexFormat.of().formatHex(out.toByteArray()))
@@ -182,7 +182,7 @@ class OpenTransactionsTest {
         open.add(7, message(1, 1));
         open.add(7, message(1, 2));
         open.add(7, message(2, 3));
-        open.add(7, new StagedMessage(2, 9, false, 4, 100, -1, 5, 0, 0, 0));
+        open.add(7, new StagedMessage(2, 9, false, false, 4, 100, -1, 5, 0, 0, 0));
         assertThat(open.destinationsOf(7)).isEqualTo(3);
         assertThat(open.destinationsOf(8)).isZero();
     }

@@ -28,6 +28,7 @@ class PreparedBranchesTest {
                     1 + i % 2,
                     4,
                     i % 3 == 0,
+                    false,
                     100 + i,
                     50,
                     i,

@@ -14,8 +14,10 @@ import org.larchmq.message.ProtocolException;
 
 /** A message of a transaction comes back from a record as it was, with its identity if it is delayed. */
 class StagedMessageTest {
-    private static final StagedMessage AT_ONCE = new StagedMessage(3, 9, true, 1L << 40, 96, -5, 1 << 27, 0, 0, 0);
-    private static final StagedMessage DELAYED = new StagedMessage(-2, 0, false, 8, 1 << 20, 5, 0, 77, -1, 1L << 60);
+    private static final StagedMessage AT_ONCE =
+            new StagedMessage(3, 9, true, false, 1L << 40, 96, -5, 1 << 27, 0, 0, 0);
+    private static final StagedMessage DELAYED =
+            new StagedMessage(-2, 0, false, true, 8, 1 << 20, 5, 0, 77, -1, 1L << 60);
 
     private static byte[] written(StagedMessage... messages) {
         ByteWriter out = new ByteWriter(64);

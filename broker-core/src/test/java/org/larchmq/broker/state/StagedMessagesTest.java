@@ -16,6 +16,7 @@ class StagedMessagesTest {
                 random.nextInt(),
                 random.nextInt(10),
                 random.nextBoolean(),
+                random.nextBoolean(),
                 random.nextLong(),
                 random.nextInt(),
                 random.nextInt(),
