@@ -241,7 +241,7 @@ public final class Browser {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             return; // reported to the consumer that it would have gone to
         }
-        if (message.isExpired(dispatcher.nowMillis())) return;
+        if (message.isExpired(dispatcher.clock())) return;
         int count = dispatcher.feed(queue).handouts().deliveryCount(priority, offset, inMemory);
         if (!matches(message, count)) return;
         int bytes = message.creditBytes();

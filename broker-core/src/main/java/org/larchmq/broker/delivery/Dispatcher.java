@@ -356,9 +356,8 @@ public final class Dispatcher implements DeliveryTurn {
         return message;
     }
 
-    /** Ms since 1970. */
-    long nowMillis() {
-        return clock.currentTimeMillis();
+    Clock clock() {
+        return clock;
     }
 
     /** Of a clock that nobody sets. */

@@ -109,7 +109,7 @@ final class HandOver {
                     e.getMessage());
             return false;
         }
-        if (message.isExpired(dispatcher.nowMillis())) {
+        if (message.isExpired(dispatcher.clock())) {
             expire(lane, offset, inMemory);
             return false;
         }

@@ -252,7 +252,7 @@ public final class Redeliveries {
     /** To be called before the messages come back: when the log refuses, nothing has changed. */
     private void logDelay(long delay, Subscription subscription, int priority, OffsetRanges offsets) {
         if (delay == 0) return;
-        long readyAt = dispatcher.nowMillis() + delay;
+        long readyAt = dispatcher.clock().currentTimeMillis() + delay;
         dispatcher.journal().append(new RetryLater(subscription.id(), priority, readyAt, offsets));
     }
 
@@ -268,7 +268,7 @@ public final class Redeliveries {
     }
 
     private void recovered(Subscription subscription, int priority) {
-        long now = dispatcher.nowMillis();
+        long now = dispatcher.clock().currentTimeMillis();
         subscription.logged(priority).backOffs().forEach((offset, readyAt) -> {
             if (readyAt <= now) return;
             dispatcher.feed(subscription).hasWaited(priority, offset, dispatcher.monotonicMillis() + readyAt - now);

@@ -12,6 +12,7 @@ import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.store.io.Clock;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.queue.Row;
 
@@ -138,8 +139,10 @@ final class StoredMessage {
     }
 
     /** Whether it is not to be delivered any more. */
-    boolean isExpired(long nowMillis) {
-        return Expiry.isOver(buffer, at, nowMillis)
+    boolean isExpired(Clock clock) {
+        return MessageLayout.expirationMillis(buffer, at)
+                        != 0 // most have none, and the clock costs more than this look
+                && Expiry.isOver(buffer, at, clock.currentTimeMillis())
                 && (payloadAt < 0 || !StoredPayload.outlivesExpiration(buffer, payloadAt, holderId));
     }
 
