@@ -34,7 +34,7 @@ public final class CleanStop {
     private final Branches branches;
     private final BranchPlaces places;
     private volatile long stored;
-    /** Whether the log holds only some of the entries that belong together, and so would deliver a message twice. */
+    /** Whether the log holds only some of the entries that belong together, and so would deliver a message twice or out of order. */
     private boolean torn;
 
     public CleanStop(ShardState state, Journal journal, CommitLog log, Branches branches) {
@@ -102,6 +102,7 @@ public final class CleanStop {
     private long spool(Destination destination, Lane lane) {
         long lost = 0;
         long end = lane.inMemory().endOffset();
+        long rowsBefore = lane.logged().endOffset();
         OverflowRows overflow = null;
         for (long offset = lane.inMemory().next(0);
                 offset < end;
@@ -125,7 +126,7 @@ public final class CleanStop {
                 lost++;
             }
         }
-        if (overflow != null) moveRest(overflow);
+        if (lane.logged().endOffset() > rowsBefore) moveRest(overflow);
         return lost;
     }
 
@@ -153,13 +154,17 @@ public final class CleanStop {
         }
     }
 
-    /** Without room they stay where they are: not lost, but before older ones. */
+    /**
+     * Moves rows also at the disk's high-water mark, with the space of acknowledgements. Rows that cannot be moved would come before
+     * older ones, so the stop must not count as clean then.
+     */
     private void moveRest(OverflowRows overflow) {
         try {
-            if (log.acceptsMessages()) overflow.moveOlderThan(Long.MAX_VALUE);
+            overflow.moveOlderThan(Long.MAX_VALUE);
             log.write();
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;
+            torn = true;
         }
     }
 

@@ -3,7 +3,9 @@ package org.larchmq.broker.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.store.log.CommitLog;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
@@ -37,6 +39,45 @@ class OrderlyStopTest {
         sendNonPersistent(broker);
         disk.capacity(disk.totalBytes() - disk.usableBytes());
         assertThat(broker.stop()).isFalse();
+    }
+
+    /** The older messages are in memory, the younger ones in the log; the stop has room for only some of the older ones. */
+    @Test
+    void aStopThatReachesTheHighWaterMarkKeepsTheOrder_6_2_9() {
+        SimulatedBroker broker = withLittleMemory(disk);
+        CommitLog log = broker.shard.log();
+        long markOffset = log.endOffset() + 100_000;
+        log.heedPressure(() -> log.endOffset() > markOffset ? CommitLog.REFUSING : 0);
+        assertThat(broker.stop()).isFalse();
+        assertThat(receivedAfterTheStop(disk)).isSorted().contains(0L, MESSAGES - 1L);
+    }
+
+    @Test
+    void aStopOnAFullDiskNeverChangesTheOrder_6_2_9() {
+        for (long roomBytes = 0; roomBytes <= 3 << 20; roomBytes += 64 << 10) {
+            SimulatedDisk small = new SimulatedDisk(1);
+            SimulatedBroker broker = withLittleMemory(small);
+            small.capacity(small.totalBytes() - small.usableBytes() + roomBytes);
+            boolean isKept = broker.stop();
+            List<Long> received = receivedAfterTheStop(small.capacity(1L << 30));
+            assertThat(received).as("%d bytes free", roomBytes).isSorted();
+            if (isKept) assertThat(received).hasSize(MESSAGES);
+        }
+    }
+
+    private SimulatedBroker withLittleMemory(SimulatedDisk on) {
+        var limits = SimulatedBroker.SETTINGS.limits().withMemoryBudget(4 << 20);
+        SimulatedBroker broker = new SimulatedBroker(on, clock, false, SimulatedBroker.SETTINGS.with(limits));
+        sendNonPersistent(broker);
+        return broker;
+    }
+
+    private List<Long> receivedAfterTheStop(SimulatedDisk on) {
+        SimulatedBroker again = SimulatedBroker.on(on.afterProcessDeath(), clock);
+        SimulatedClient consumer = again.connect();
+        consumer.consume(1, DestinationKind.QUEUE, "orders", "", MESSAGES, reply -> {});
+        again.run();
+        return consumer.deliveries.stream().map(SimulatedClient.Delivery::messageSequence).toList();
     }
 
     @Test
