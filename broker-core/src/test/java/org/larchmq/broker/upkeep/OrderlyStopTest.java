@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.larchmq.store.log.CommitLog;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.DiskWrapper;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLog;
 
 /** An orderly stop keeps non-persistent messages (specification 7.7), and says when it could not. */
 class OrderlyStopTest {
@@ -77,7 +77,9 @@ class OrderlyStopTest {
         SimulatedClient consumer = again.connect();
         consumer.consume(1, DestinationKind.QUEUE, "orders", "", MESSAGES, reply -> {});
         again.run();
-        return consumer.deliveries.stream().map(SimulatedClient.Delivery::messageSequence).toList();
+        return consumer.deliveries.stream()
+                .map(SimulatedClient.Delivery::messageSequence)
+                .toList();
     }
 
     @Test
