@@ -93,12 +93,13 @@ class CrowdTest {
         AdminClient eve = broker.addUser("eve", "operator");
         String request = "GET /api/v1/message/show?queue=orders&place=4L0 HTTP/1.1\r\nHost: localhost\r\n"
                 + "Authorization: Bearer " + eve.token() + "\r\n\r\n";
-        for (int i = 0; i < 24; i++) write(connect("127.0.0.1"), request.repeat(100));
-        await().during(Duration.ofSeconds(3))
-                .atMost(HttpServer.REQUEST_TIME)
-                .until(() -> broker.http("GET", "/api/v1/whoami", "Bearer " + eve.token(), "")
-                                .statusCode()
-                        == 429);
+        // One connection at a time: among many, some would spend their requests on refusals, which fit into the socket.
+        await().during(Duration.ofSeconds(3)).atMost(HttpServer.REQUEST_TIME).until(() -> {
+            int status = broker.http("GET", "/api/v1/whoami", "Bearer " + eve.token(), "")
+                    .statusCode();
+            if (status != 429) write(connect("127.0.0.1"), request.repeat(100));
+            return status == 429;
+        });
         broker.call("user remove", "user", "eve");
     }
 }
