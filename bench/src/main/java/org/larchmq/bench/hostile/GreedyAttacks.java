@@ -117,7 +117,7 @@ final class GreedyAttacks {
         return peers.size() + " connections asked and did not read";
     }
 
-    /** Fills a queue, and returns short requests with long answers: 500 browsers, each asked for its first page. */
+    /** Fills a queue, and returns requests that open 500 browsers, ask each for its first page and close them. */
     private static byte[] askingForPages(Target target) throws IOException {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         try (RawPeer peer = target.logIn()) {

@@ -9,7 +9,7 @@ public final class BatchLimit {
     /** The usual limit: it takes a few milliseconds to write this much. */
     public static final long USUAL_BYTES = 1 << 20;
 
-    /** The limit among few writers. Two senders with a thousand messages in flight lose a tenth of their rate at the usual one. */
+    /** The limit among few writers. Two senders with a thousand messages of 1 KiB in flight fit into one batch. */
     static final long AMONG_FEW_BYTES = 4 << 20;
 
     static final int FEW_WRITERS = 4;
