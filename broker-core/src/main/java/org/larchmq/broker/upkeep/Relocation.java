@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * it. Messages keep their places, their ids and their delivery counts. Works in small steps after a checkpoint, beside
  * everything else. Shard thread only.
  *
- * <p>It goes round and round, always at the oldest segment. While the log has more than two segments of what is settled, a
- * byte is moved for each that others write. When the settled part is larger than the unsettled one and two segments, it
- * does not wait for others: a round then moves no more than it frees. So the log has at most twice the unsettled bytes and
- * a few segments, and what is written to the disk is at most doubled by this.
+ * <p>It goes round and round, always at the oldest segment. While the settled part of the log is larger than a segment and a
+ * seventh of the unsettled part, a byte is moved for each that others write. When it is larger than a segment and the whole
+ * unsettled part, it does not wait for others: a round then moves no more than it frees. So the log has at most twice the
+ * unsettled bytes and a few segments, and what is written to the disk is at most doubled by this.
  */
 public final class Relocation {
     private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -73,6 +73,9 @@ public final class Relocation {
     private long nextPlace;
     /** Whether the lane at hand was moved, and rows of it that nobody waits for are given up. */
     private boolean forgetting;
+
+    /** A checkpoint was asked for to free what is before this offset; once is enough, as a replica may still need it. */
+    private long checkpointAskedFor;
 
     private long againAtLogEnd;
     private long againAtMillis;
@@ -184,7 +187,10 @@ public final class Relocation {
         delayed.clear();
         halves.clear();
         staged.clear();
-        if (movedInRun >= pace.segments(1) / 2) checkpointSoon.run();
+        if (from > Math.max(log.startOffset(), checkpointAskedFor) || movedInRun >= pace.segments(1) / 2) {
+            checkpointAskedFor = from;
+            checkpointSoon.run();
+        }
         long messages = copies.messages() - copiedBefore;
         if (messages > 0) {
             LOG.debug("Moved {} messages ({} bytes) from the oldest part of the log to its end", messages, movedInRun);

@@ -11,9 +11,9 @@ import org.larchmq.store.log.CommitLogSettings;
  */
 final class RelocationPace {
     /** Settled bytes that are not worth a copy, in segments. */
-    private static final int LEFT_ALONE_SEGMENTS = 2;
+    private static final int LEFT_ALONE_SEGMENTS = 1;
     /** What may be settled beside as much as is unsettled, in segments, before it gets urgent. */
-    private static final int MOST_SEGMENTS = 2;
+    private static final int MOST_SEGMENTS = 1;
     /** What others have written and nothing was moved for counts up to so much, in segments. */
     private static final int CREDIT_SEGMENTS = 4;
     /** The count of what is unsettled holds while the log grows by less than this part of it. */
@@ -31,8 +31,10 @@ final class RelocationPace {
     private long countedAtEnd = Long.MIN_VALUE;
     private long countedAtMillis;
     private long countedFrom;
-    private long startSeen = -1;
-    private long endAtStartSeen;
+    private long startSeen;
+    /** Where the log would end if it had grown by no more than consumers have freed. */
+    private long endKeptUpWith;
+
     private long endSeen;
     private long credit;
 
@@ -40,7 +42,9 @@ final class RelocationPace {
         this.log = log;
         this.settings = settings;
         this.clockMillis = clockMillis;
+        this.startSeen = log.startOffset();
         this.endSeen = log.endOffset();
+        this.endKeptUpWith = log.endOffset();
     }
 
     /** Bytes of so many segments. */
@@ -68,18 +72,17 @@ final class RelocationPace {
     }
 
     /**
-     * Whether the log has grown while its beginning has stayed. What is consumed sooner or later needs no copying.
+     * Whether the log has grown by a segment more than consumers have freed. What they keep up with needs no copying.
      *
      * @param emptiedBefore what was moved last stood before this offset, so that a log which begins there or earlier was
      *                      not freed by consumers
      */
     boolean isStuck(long emptiedBefore) {
-        if (log.startOffset() != startSeen) {
-            boolean byItself = startSeen >= 0 && log.startOffset() <= emptiedBefore;
-            startSeen = log.startOffset();
-            if (!byItself) endAtStartSeen = log.endOffset();
-        }
-        return log.endOffset() - endAtStartSeen >= segments(1) || !log.acceptsMessages();
+        long start = log.startOffset();
+        long freed = Math.max(0, start - Math.max(startSeen, emptiedBefore));
+        endKeptUpWith = Math.min(log.endOffset(), endKeptUpWith + freed);
+        startSeen = start;
+        return log.endOffset() - endKeptUpWith >= segments(1) || !log.acceptsMessages();
     }
 
     // ---- how much is unsettled
@@ -112,6 +115,8 @@ final class RelocationPace {
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
         if (settled > unsettledBytes + segments(MOST_SEGMENTS)) return true;
-        return settled > segments(LEFT_ALONE_SEGMENTS) && credit > 0;
+        // a backlog that has grown since it was counted looks settled by so much, and copying it would free nothing
+        long perhapsUnsettled = unsettledBytes / (COUNT_AGAIN_PART - 1);
+        return settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled && credit > 0;
     }
 }

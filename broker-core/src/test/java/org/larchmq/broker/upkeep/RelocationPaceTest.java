@@ -47,12 +47,23 @@ class RelocationPaceTest {
     void whatConsumersHaveFreedCountsAndWhatWasMovedDoesNot() {
         pace.isStuck(0);
         grow(3.1);
-        store.log().deleteSegmentsBefore(segment);
+        store.log().deleteSegmentsBefore(3 * segment);
         assertThat(pace.isStuck(0)).as("consumers are at work").isFalse();
         grow(1.1);
         assertThat(pace.isStuck(0)).isTrue();
-        store.log().deleteSegmentsBefore(2 * segment);
+        store.log().deleteSegmentsBefore(4 * segment);
         assertThat(pace.isStuck(store.log().startOffset())).isTrue();
+    }
+
+    @Test
+    void aLogWhoseEndOutrunsItsBeginningIsStuck() {
+        pace.isStuck(0);
+        grow(1.6);
+        store.log().deleteSegmentsBefore(segment);
+        assertThat(pace.isStuck(0)).isFalse();
+        grow(1.6);
+        store.log().deleteSegmentsBefore(2 * segment);
+        assertThat(pace.isStuck(0)).isTrue();
     }
 
     @Test
@@ -82,7 +93,7 @@ class RelocationPaceTest {
 
     @Test
     void aLittleThatIsSettledIsLeftAlone() {
-        grow(1.9);
+        grow(0.9);
         countNow();
         pace.noteGrowth();
         assertThat(pace.isWorthIt(0, 0)).isFalse();

@@ -250,6 +250,12 @@ class RelocationTest {
     }
 
     @Test
+    void aBacklogThatOnlyGrowsIsNeverCopied() {
+        for (int i = 0; i < 1_500; i++) send(DestinationKind.QUEUE, "deep", i, new byte[30_000], 0);
+        assertThat(broker.shard.log().endOffset()).isLessThan(1_500 * 31_000L);
+    }
+
+    @Test
     void aDeepBacklogIsNotCopiedAgainWhileTheLogIsHardlyLargerThanIt() {
         for (int i = 0; i < 5_000; i++) send(DestinationKind.QUEUE, "deep", i, new byte[2_000], 0);
         fill(SEGMENT_BYTES);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
@@ -118,6 +120,21 @@ class SpaceTest {
         fill(40 * SEGMENT_BYTES);
         assertBounded();
         assertThat(received(DestinationKind.QUEUE, "dead")).isEqualTo(range(0, 6_000));
+    }
+
+    @Test
+    void emptiedSegmentsGoWithoutWaitingForTheNextCheckpoint() {
+        var rarely = new BrokerSettings.Store(Flush.SYNC, 100, SEGMENT_BYTES, 1 << 20, 1, 60_000, 1L << 30, 1 << 20);
+        broker = new SimulatedBroker(new SimulatedDisk(2), clock, false, SimulatedBroker.SETTINGS.with(rarely));
+        client = broker.connect();
+        send(DestinationKind.QUEUE, "dead", 0, 1_000, 0);
+        for (int checkpoint = 0; checkpoint < 5; checkpoint++) {
+            fill(7 * SEGMENT_BYTES / 2);
+            broker.advance(60_000);
+            broker.advance(1_000); // the copies are flushed
+            assertThat(logBytes()).isLessThan(5 * SEGMENT_BYTES / 2);
+        }
+        assertThat(received(DestinationKind.QUEUE, "dead")).containsExactly(0L);
     }
 
     private long delayedUntil;
