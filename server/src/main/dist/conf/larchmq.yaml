@@ -27,6 +27,11 @@ network:
   ## closely. Blocking sends are faster then, and take more processor time.
   # poll: true
 
+  ## Whether deliveries wait for up to 500 microseconds to leave together, while several connections
+  ## get more than 2,000 a second each. That raises the rate of topics and of queues with several
+  ## consumers. On Linux only.
+  # gatherDeliveries: true
+
   ## Connections at the same time; the next one is refused with an error.
   # maxConnections: 10000
 

@@ -43,7 +43,8 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
 
     private static IoHandlerFactory io(BrokerSettings.Network settings) {
         if (!Epoll.isAvailable()) return NioIoHandler.newFactory();
-        if (!settings.poll() || Runtime.getRuntime().availableProcessors() == 1) return EpollIoHandler.newFactory();
+        if (!settings.tuning().poll() || Runtime.getRuntime().availableProcessors() == 1)
+            return EpollIoHandler.newFactory();
         return EpollIoHandler.newFactory(0, () -> new BriefPolling(System::nanoTime));
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.LoopTuning;
 
 /** The life of a broker as the program around it sees it. */
 class BrokerTest {
@@ -106,7 +107,7 @@ class BrokerTest {
                     network.heartbeatMillis(),
                     network.sendWindowBytes(),
                     network.compression(),
-                    true);
+                    LoopTuning.DEFAULT);
             assertThatThrownBy(() -> Broker.startInMemory(settings.with(changed), CAPACITY))
                     .isInstanceOf(BrokerStartException.class)
                     .hasMessageContaining("network.host '" + host + "'");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
 import org.larchmq.message.DestinationKind;
@@ -37,7 +38,7 @@ class EndpointTest {
     void start() throws Exception {
         settings = BrokerSettings.defaults(directory)
                 .with(new BrokerSettings.Network(
-                        "127.0.0.1", 0, 2, 4, 10_000, 30_000, 1 << 20, Compression.LZ4.number(), true))
+                        "127.0.0.1", 0, 2, 4, 10_000, 30_000, 1 << 20, Compression.LZ4.number(), LoopTuning.DEFAULT))
                 .with(new BrokerSettings.Limits(4096, 1 << 20, 100, 1 << 20, 10, 10, 10))
                 .with((user, password) -> switch (user) {
                     case "late" -> CompletableFuture.failedFuture(new RejectedExecutionException("too many wait"));
@@ -299,7 +300,8 @@ class EndpointTest {
 
     @Test
     void anAddressThatOtherMachinesReachIsRefusedWithoutTls() {
-        var open = settings.with(new BrokerSettings.Network("0.0.0.0", 0, 1, 4, 10_000, 0, 1 << 20, 0, true));
+        var open = settings.with(
+                new BrokerSettings.Network("0.0.0.0", 0, 1, 4, 10_000, 0, 1 << 20, 0, LoopTuning.DEFAULT));
         assertThatThrownBy(() -> Broker.start(open)).hasMessageContaining("TLS");
     }
 

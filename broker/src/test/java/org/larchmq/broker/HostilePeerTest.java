@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.wire.FrameType;
@@ -33,7 +34,7 @@ class HostilePeerTest {
     @BeforeEach
     void start() throws Exception {
         broker = Broker.start(BrokerSettings.defaults(directory)
-                .with(new BrokerSettings.Network("127.0.0.1", 0, 2, 400, 10_000, 0, 1 << 20, 0, true))
+                .with(new BrokerSettings.Network("127.0.0.1", 0, 2, 400, 10_000, 0, 1 << 20, 0, LoopTuning.DEFAULT))
                 .with((user, password) ->
                         user.equals("late") ? lateAnswer : CompletableFuture.completedFuture(user.isEmpty())));
     }

@@ -120,7 +120,7 @@ public record BrokerSettings(
      * @param heartbeatMillis        silence after which a peer is asked, and after three of which it is given up
      * @param sendWindowBytes        unconfirmed bytes of messages one connection may have under way
      * @param compression            how clients may compress the bodies of what they send, a set of {@link Compression}
-     * @param poll                   whether event loops stay awake for up to 50 µs while requests follow each other closely
+     * @param tuning                 what the event loops trade for throughput
      */
     public record Network(
             String host,
@@ -131,9 +131,9 @@ public record BrokerSettings(
             int heartbeatMillis,
             int sendWindowBytes,
             int compression,
-            boolean poll) {
+            LoopTuning tuning) {
         public static final Network DEFAULT =
-                new Network("127.0.0.1", 5680, 1, 10_000, 10_000, 30_000, 8 << 20, Compression.ALL, true);
+                new Network("127.0.0.1", 5680, 1, 10_000, 10_000, 30_000, 8 << 20, Compression.ALL, LoopTuning.DEFAULT);
 
         public Network {
             Objects.requireNonNull(host, "host");
@@ -169,7 +169,7 @@ public record BrokerSettings(
                     heartbeatMillis,
                     sendWindowBytes,
                     compression,
-                    poll);
+                    tuning);
         }
 
         public Network withCompression(int changed) {
@@ -182,7 +182,7 @@ public record BrokerSettings(
                     heartbeatMillis,
                     sendWindowBytes,
                     changed,
-                    poll);
+                    tuning);
         }
     }
 

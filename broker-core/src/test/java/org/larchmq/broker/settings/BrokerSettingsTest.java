@@ -72,7 +72,7 @@ class BrokerSettingsTest {
                         network.heartbeatMillis(),
                         (int) value,
                         network.compression(),
-                        true);
+                        LoopTuning.DEFAULT);
             case "limits.maxMessage" ->
                 new Limits(
                         (int) value,

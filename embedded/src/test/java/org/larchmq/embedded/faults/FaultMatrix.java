@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.embedded.EmbeddedLarchMQ;
 import org.larchmq.embedded.faults.CombinationRun.Patience;
 
@@ -61,7 +62,7 @@ final class FaultMatrix implements AutoCloseable {
                 heartbeatMillis,
                 before.sendWindowBytes(),
                 before.compression(),
-                true);
+                LoopTuning.DEFAULT);
     }
 
     ExecutorService threads() {

@@ -347,8 +347,8 @@ final class ConnectionHandler extends LastHandler {
 
     ConnectionLink newLink(BrokerDoor door) {
         Runnable drained = () -> endpoint.afterOthersOnShard(shardSide::drained);
-        return new ConnectionLink(
-                context.channel(), endpoint.memory(), door.bodies(), door::touched, shardSide::writable, drained);
+        var told = new ConnectionLink.Told(door::touched, shardSide::writable, drained);
+        return new ConnectionLink(context.channel(), endpoint.memory(), door.bodies(), endpoint.paces(), told);
     }
 
     ShardSide shardSide() {

@@ -15,6 +15,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
+import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.DeliverFrame;
@@ -54,7 +55,9 @@ final class ConnectionLink implements SessionOutput {
     private LargeDelivery large;
     private final FrameBuffer out;
     private final EarlyAnswers early = new EarlyAnswers();
+    private final DeliveryPace pace;
     private boolean isTouched;
+    private boolean isAwaited;
     private Consumer<ErrorCode> refusalCounter = code -> {};
     private int openFrame = -1;
     private int openConsumer;
@@ -70,19 +73,16 @@ final class ConnectionLink implements SessionOutput {
      * @param freeAgain told when a large message has left, so that others may
      * @param drained   told, on any thread, when {@link #isBackedUp} may be over
      */
-    ConnectionLink(
-            Channel channel,
-            ConnectionMemory memory,
-            MessageBodies bodies,
-            Consumer<SessionOutput> touched,
-            Runnable freeAgain,
-            Runnable drained) {
+    record Told(Consumer<SessionOutput> touched, Runnable freeAgain, Runnable drained) {}
+
+    ConnectionLink(Channel channel, ConnectionMemory memory, MessageBodies bodies, DeliveryPace.Loop paces, Told told) {
         this.channel = channel;
         this.memory = memory;
-        this.drained = drained;
+        this.drained = told.drained();
         this.bodies = bodies;
-        this.touched = touched;
-        this.freeAgain = freeAgain;
+        this.touched = told.touched();
+        this.freeAgain = told.freeAgain();
+        this.pace = new DeliveryPace(paces, this::releaseHeld);
         this.out = new FrameBuffer(channel.alloc());
     }
 
@@ -155,6 +155,7 @@ final class ConnectionLink implements SessionOutput {
                 && openConsumer == consumerId
                 && openNextSequence == sequence
                 && out.size() - openFrame < FRAME_BYTES;
+        touch();
         if (!joins) openDeliverFrame(consumerId, sequence);
         out.putByte(flags(deliveryCount, trail));
         out.putShort(deliveryCount);
@@ -226,7 +227,6 @@ final class ConnectionLink implements SessionOutput {
     }
 
     private void openDeliverFrame(int consumerId, long sequence) {
-        touch();
         closeDeliverFrame();
         openFrame = out.beginFrame(FrameType.DELIVER);
         out.putInt(consumerId);
@@ -251,6 +251,7 @@ final class ConnectionLink implements SessionOutput {
             return;
         }
         touch();
+        isAwaited = true;
         writeReceipts();
         receiptFrom = sendSequence;
         receiptCount = 1;
@@ -362,8 +363,14 @@ final class ConnectionLink implements SessionOutput {
 
     private int begin(FrameType type) {
         touch();
+        isAwaited = true;
         closeDeliverFrame();
         return out.beginFrame(type);
+    }
+
+    private void releaseHeld() {
+        if (out.size() > 0) touch();
+        else pace.sent();
     }
 
     private void touch() {
@@ -375,10 +382,13 @@ final class ConnectionLink implements SessionOutput {
     @Override
     public void flush() {
         isTouched = false;
+        if (!isAwaited && large == null && out.size() > 0 && pace.holds(out.size())) return;
         closeDeliverFrame();
         writeReceipts();
         if (large != null && channel.isWritable()) writeLarge();
         if (out.size() == 0 || !early.mustSend(out.size())) return;
+        isAwaited = false;
+        pace.sent();
         if (channel.isActive()) {
             int bytes = out.size();
             int memoryBytes = out.memoryBytes();

@@ -1,6 +1,7 @@
 package org.larchmq.protocol.larch;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.Epoll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.protocol.net.ConnectionMemory;
+import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.Listener;
 import org.larchmq.protocol.net.LoginDelays;
 import org.larchmq.protocol.net.LoopTasks;
@@ -44,6 +46,7 @@ public final class Endpoint implements AutoCloseable {
     private final Map<Reconnecting, ConnectionHandler> connectionIds = new ConcurrentHashMap<>();
     private final ConnectionMemory memory;
     private final Turns turns;
+    private final DeliveryPace.Loop paces;
     private final Tallies tallies = new Tallies();
     private final int maxConnections;
     private final boolean limitedByOpenFiles;
@@ -78,6 +81,9 @@ public final class Endpoint implements AutoCloseable {
         this.failures = failures;
         this.memory = new ConnectionMemory(memoryBytes);
         this.turns = new Turns(System::nanoTime, this::afterOthersOnShard, this::atEndOfThisTurn);
+        // only the native transport has a timer for less than a millisecond
+        boolean gathers = this.settings.tuning().gatherDeliveries() && Epoll.isAvailable();
+        this.paces = new DeliveryPace.Loop(System::nanoTime, gathers ? this::afterHold : null);
         OpenFiles openFiles = OpenFiles.ofThisProcess();
         int wanted = this.settings.maxConnections();
         this.limitedByOpenFiles = openFiles.connections() < wanted;
@@ -206,6 +212,10 @@ public final class Endpoint implements AutoCloseable {
         tasks.execute(task);
     }
 
+    private void afterHold(Runnable task) {
+        tasks.executeShortly(task, DeliveryPace.HOLD_NANOS);
+    }
+
     private void atEndOfThisTurn(Runnable task) {
         nextTurn.atEndOfThisTurn(() -> tasks.run(task));
     }
@@ -232,6 +242,10 @@ public final class Endpoint implements AutoCloseable {
     /** The time of the shard's loop. */
     Turns turns() {
         return turns;
+    }
+
+    DeliveryPace.Loop paces() {
+        return paces;
     }
 
     /** Bytes that wait until clients read them, all connections together. */

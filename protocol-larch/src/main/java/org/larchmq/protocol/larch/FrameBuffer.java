@@ -2,6 +2,7 @@ package org.larchmq.protocol.larch;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -10,46 +11,60 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 
 /**
- * Outgoing bytes of one connection, collected in one pooled direct buffer until they are taken. Big-endian. One thread.
+ * Outgoing bytes of one connection, collected in pooled direct buffers until they are taken. A frame lies in one buffer, and
+ * only the frame that was begun last can be patched. Big-endian. One thread.
  */
 final class FrameBuffer {
     private static final int SMALLEST = 1024;
+    /** Frames after so many bytes go into another buffer, which spares copying all of them into a larger one. */
+    private static final int FULL_BYTES = 96 << 10;
+    /** The largest size that a buffer gets in advance: room for a full DELIVER frame of small messages. */
+    private static final int FORESEEN_BYTES = 160 << 10;
 
     private final ByteBufAllocator allocator;
     private ByteBuf buffer;
     private ByteBuffer memory;
+    /** Bytes in {@link #buffer}. */
     private int size;
+    /** The full buffers before it; null for none. */
+    private CompositeByteBuf earlier;
+
+    private int earlierBytes;
+    private int earlierMemoryBytes;
+    /** Bytes that were taken last: a buffer that has a tenth of the foreseen size gets as large at once. */
+    private int takenBytes;
 
     FrameBuffer(ByteBufAllocator allocator) {
         this.allocator = allocator;
     }
 
     int size() {
-        return size;
+        return earlierBytes + size;
     }
 
     /** What the collected bytes take outside of the heap, which is more than they are. */
     int memoryBytes() {
-        return memory == null ? 0 : memory.capacity();
+        return earlierMemoryBytes + (memory == null ? 0 : memory.capacity());
     }
 
     int beginFrame(FrameType type) {
-        int mark = size;
+        if (size >= FULL_BYTES) setAside();
+        int mark = size();
         putInt(0);
         putByte(type.code());
         return mark;
     }
 
     void endFrame(int mark) {
-        memory.putInt(mark, size - mark - 4);
+        patchInt(mark, size() - mark - 4);
     }
 
     void patchInt(int at, int value) {
-        memory.putInt(at, value);
+        memory.putInt(at - earlierBytes, value);
     }
 
     void patchByte(int at, int value) {
-        memory.put(at, (byte) value);
+        memory.put(at - earlierBytes, (byte) value);
     }
 
     void putByte(int value) {
@@ -103,15 +118,33 @@ final class FrameBuffer {
 
     /** The collected bytes, owned by the caller from now on. */
     ByteBuf take() {
-        ByteBuf taken = buffer.writerIndex(size);
-        buffer = null;
-        memory = null;
-        size = 0;
+        takenBytes = size();
+        if (earlier != null) setAside();
+        ByteBuf taken = earlier != null ? earlier : buffer.writerIndex(size);
+        forget();
         return taken;
     }
 
     void release() {
         if (buffer != null) buffer.release();
+        if (earlier != null) earlier.release();
+        forget();
+    }
+
+    private void forget() {
+        buffer = null;
+        memory = null;
+        size = 0;
+        earlier = null;
+        earlierBytes = 0;
+        earlierMemoryBytes = 0;
+    }
+
+    private void setAside() {
+        if (earlier == null) earlier = allocator.compositeDirectBuffer(Integer.MAX_VALUE);
+        earlier.addComponent(true, buffer.writerIndex(size));
+        earlierBytes += size;
+        earlierMemoryBytes += memory.capacity();
         buffer = null;
         memory = null;
         size = 0;
@@ -124,9 +157,10 @@ final class FrameBuffer {
     /** A method of its own: compiled into each put method, the allocator would be a hundred times as long as the rest. */
     private void grow(int more) {
         if (buffer == null) {
-            use(allocator.directBuffer(Math.max(SMALLEST, more)));
+            use(allocator.directBuffer(Math.max(earlier == null ? SMALLEST : FORESEEN_BYTES, more)));
         } else {
-            ByteBuf larger = allocator.directBuffer(Math.max(memory.capacity() * 2, size + more));
+            int foreseen = size < FORESEEN_BYTES / 10 ? 0 : takenBytes >= FULL_BYTES ? FORESEEN_BYTES : takenBytes;
+            ByteBuf larger = allocator.directBuffer(Math.max(Math.max(memory.capacity() * 2, foreseen), size + more));
             larger.setBytes(0, buffer, 0, size);
             buffer.release();
             use(larger);

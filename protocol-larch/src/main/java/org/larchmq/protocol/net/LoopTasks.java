@@ -39,6 +39,11 @@ public final class LoopTasks {
         return loop.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
     }
 
+    /** Runs a task on the loop after less than a millisecond, as far as the loop's timer is that fine. Any thread. */
+    public void executeShortly(Runnable task, long delayNanos) {
+        loop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
     /** Runs a task on the loop again and again, also after it has failed. Any thread. */
     public void executeEvery(Runnable task, long periodMillis) {
         loop.scheduleAtFixedRate(() -> run(task), periodMillis, periodMillis, TimeUnit.MILLISECONDS);

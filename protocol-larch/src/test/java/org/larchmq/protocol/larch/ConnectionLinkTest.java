@@ -20,6 +20,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
+import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.wire.FrameType;
 
 class ConnectionLinkTest {
@@ -27,12 +28,19 @@ class ConnectionLinkTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ConnectionMemory memory = new ConnectionMemory(1 << 30);
+    private final List<Runnable> afterHold = new ArrayList<>();
+    private long nowNanos;
     private int touched;
     private int freeAgain;
     private int drained;
     private int openBodies;
+    private final DeliveryPace.Loop paces = new DeliveryPace.Loop(() -> nowNanos, afterHold::add);
     private final ConnectionLink link = new ConnectionLink(
-            channel, memory, message -> new Parts(), output -> touched++, () -> freeAgain++, () -> drained++);
+            channel,
+            memory,
+            message -> new Parts(),
+            paces,
+            new ConnectionLink.Told(output -> touched++, () -> freeAgain++, () -> drained++));
 
     /** A body in parts of 100,000 bytes. */
     private final class Parts implements MessageBodies.Body {
@@ -121,6 +129,59 @@ class ConnectionLinkTest {
     void nothingIsLeftInMemory() {
         channel.finishAndReleaseAll();
         assertThat(memory.outputBytes()).isZero();
+    }
+
+    /** Leaves delivery 2 held, beside another dense stream. */
+    private void beginToHold() {
+        DeliveryPace other = new DeliveryPace(paces, () -> {});
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            other.holds(1);
+            deliver(7, sequence);
+            link.flush();
+        }
+        assertThat(types()).containsExactly(FrameType.DELIVER);
+    }
+
+    @Test
+    void heldDeliveriesLeaveInOneFrameWhenTheyAreDue() {
+        beginToHold();
+        deliver(7, 3);
+        link.flush();
+        assertThat(types()).isEmpty();
+        int before = touched;
+        afterHold.remove(0).run();
+        assertThat(touched).isEqualTo(before + 1);
+        link.flush();
+        assertThat(sent()).singleElement().satisfies(frame -> {
+            assertThat(frame.body.getInt()).isEqualTo(7);
+            assertThat(frame.body.getLong()).isEqualTo(2);
+            assertThat(frame.body.getInt()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void aReceiptTakesHeldDeliveriesAlong() {
+        beginToHold();
+        link.confirmed(1);
+        link.flush();
+        assertThat(types()).containsExactly(FrameType.DELIVER, FrameType.RECEIPT);
+    }
+
+    @Test
+    void anyOtherFrameTakesHeldDeliveriesAlong() {
+        beginToHold();
+        link.recall(7);
+        link.flush();
+        assertThat(types()).containsExactly(FrameType.DELIVER, FrameType.RECALL);
+    }
+
+    @Test
+    void heldDeliveriesOfAnAbandonedLinkNeverLeave() {
+        beginToHold();
+        link.abandon();
+        afterHold.remove(0).run();
+        link.flush();
+        assertThat(types()).isEmpty();
     }
 
     @Test

@@ -44,6 +44,41 @@ class FrameBufferTest {
         taken.release();
     }
 
+    private void frames(int count, int bodyBytes) {
+        for (int i = 0; i < count; i++) {
+            int mark = out.beginFrame(FrameType.DELIVER);
+            int numberAt = out.size();
+            out.putInt(0);
+            out.put(ByteBuffer.allocate(bodyBytes), 0, bodyBytes);
+            out.patchInt(numberAt, i);
+            out.endFrame(mark);
+        }
+    }
+
+    @Test
+    void framesInSeveralBuffersLeaveAsOneStream() {
+        frames(20, 40_000);
+        assertThat(out.size()).isEqualTo(20 * 40_009);
+        assertThat(out.memoryBytes()).isBetween(out.size(), 2 * out.size());
+        ByteBuf taken = out.take();
+        for (int i = 0; i < 20; i++) {
+            assertThat(taken.readInt()).isEqualTo(40_005);
+            assertThat(taken.skipBytes(1).readInt()).isEqualTo(i);
+            taken.skipBytes(40_000);
+        }
+        assertThat(taken.isReadable()).isFalse();
+        taken.release();
+        frames(20, 40_000); // never taken, and given back all the same
+    }
+
+    @Test
+    void littleOutputTakesLittleMemoryAfterMuch() {
+        frames(20, 40_000);
+        out.take().release();
+        frames(3, 1_000);
+        assertThat(out.memoryBytes()).isLessThanOrEqualTo(4_096);
+    }
+
     @Test
     void itGrowsWithoutLosingAByteAndBeginsAnewWhenItIsTaken() {
         byte[] bytes = new byte[700];

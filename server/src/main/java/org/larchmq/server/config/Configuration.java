@@ -24,6 +24,7 @@ import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
+import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.cluster.group.GroupSettings;
@@ -248,7 +249,7 @@ public final class Configuration {
                 wholeNumber(SettingKeys.HEARTBEAT),
                 wholeNumber(SettingKeys.SEND_WINDOW),
                 wholeNumber(SettingKeys.COMPRESSION),
-                isOn(SettingKeys.POLL));
+                new LoopTuning(isOn(SettingKeys.POLL), isOn(SettingKeys.GATHER_DELIVERIES)));
     }
 
     private TlsSettings tls(Path dataDirectory) {

@@ -61,9 +61,15 @@ public final class SettingKeys {
     static final SettingKey POLL = key(
             "network.poll",
             SWITCH,
-            Network.DEFAULT.poll(),
+            Network.DEFAULT.tuning().poll(),
             "Whether event loops stay awake for up to 50 microseconds while requests follow each other closely. Blocking sends are"
                     + " faster then, and take more processor time.");
+    static final SettingKey GATHER_DELIVERIES = key(
+            "network.gatherDeliveries",
+            SWITCH,
+            Network.DEFAULT.tuning().gatherDeliveries(),
+            "Whether deliveries wait for up to 500 microseconds to leave together, while several connections get more than"
+                    + " 2,000 a second each. That raises the rate of topics and of queues with several consumers. On Linux only.");
     static final SettingKey MAX_CONNECTIONS = key(
             "network.maxConnections",
             WHOLE_NUMBER,

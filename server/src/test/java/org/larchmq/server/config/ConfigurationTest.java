@@ -21,6 +21,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
+import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -55,6 +56,7 @@ class ConfigurationTest {
         texts.put("network.insecure", "true");
         texts.put("network.ioThreads", "102");
         texts.put("network.poll", "false");
+        texts.put("network.gatherDeliveries", "false");
         texts.put("network.maxConnections", "1003");
         texts.put("network.handshakeTimeout", "1004ms");
         texts.put("network.heartbeat", "1005ms");
@@ -121,8 +123,10 @@ class ConfigurationTest {
 
         assertThat(configuration.admin())
                 .isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
+        assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
+                if (component.getType() == LoopTuning.class) continue;
                 String name = section.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT) + "."
                         + component.getName().replaceFirst("(Bytes|Millis)$", "");
                 SettingKey key = SettingKeys.find(name).orElseThrow(() -> new AssertionError("no setting " + name));
