@@ -44,7 +44,10 @@ public interface SessionOutput {
     /** The session has ended: nothing more will be asked of its client. */
     default void ended() {}
 
-    /** Another consumer waits for what this one may not have used; its credit was taken back. */
+    /**
+     * Another consumer waits for what this one may not have used; its credit was taken back. The client must get this after all
+     * that was delivered before, large messages included: a later one would overtake what it gives back (6.2.9).
+     */
     void recall(int consumerId);
 
     /** The broker has ended a consumer. What it holds stays with it until the client closes it or settles that. */

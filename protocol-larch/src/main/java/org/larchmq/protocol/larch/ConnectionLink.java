@@ -38,6 +38,8 @@ final class ConnectionLink implements SessionOutput {
     static final int REFUSALS_PER_PAUSE = 128;
 
     private static final long PAUSE_MILLIS = 2;
+    /** What a frame that waits behind a large message counts as. */
+    private static final int BEHIND_LARGE_BYTES = 64;
 
     private final Channel channel;
     private final ConnectionMemory memory;
@@ -51,7 +53,7 @@ final class ConnectionLink implements SessionOutput {
     private final MessageBodies bodies;
     private final Consumer<SessionOutput> touched;
     private final Runnable freeAgain;
-    private final List<Integer> repliesBehindLarge = new ArrayList<>(0);
+    private final List<Runnable> behindLarge = new ArrayList<>(0);
     private LargeDelivery large;
     private final FrameBuffer out;
     private final EarlyAnswers early = new EarlyAnswers();
@@ -114,9 +116,10 @@ final class ConnectionLink implements SessionOutput {
      */
     boolean isBackedUp() {
         if (holds > 0 || isPaused) return true;
-        if (out.size() + unwrittenBytes.get() > MAX_WAITING_BYTES) {
+        long collectedBytes = out.size() + (long) BEHIND_LARGE_BYTES * behindLarge.size();
+        if (collectedBytes + unwrittenBytes.get() > MAX_WAITING_BYTES) {
             isBackedUp = true;
-            if (out.size() + unwrittenBytes.get() < MAX_WAITING_BYTES / 2) isBackedUp = false; // taken just now
+            if (collectedBytes + unwrittenBytes.get() < MAX_WAITING_BYTES / 2) isBackedUp = false; // taken just now
         }
         return isBackedUp;
     }
@@ -205,14 +208,19 @@ final class ConnectionLink implements SessionOutput {
     private void endLarge() {
         large.close();
         large = null;
-        for (int requestId : repliesBehindLarge) answered(requestId, Answer.DONE);
-        repliesBehindLarge.clear();
+        behindLarge.forEach(Runnable::run);
+        behindLarge.clear();
+    }
+
+    /** Writes a frame that tells the client that it has all earlier deliveries, and so must follow the last part of each. */
+    private void afterDeliveries(Runnable frame) {
+        if (large == null) frame.run();
+        else behindLarge.add(frame);
     }
 
     @Override
     public void doneWhenDelivered(int requestId) {
-        if (large == null) answered(requestId, Answer.DONE);
-        else repliesBehindLarge.add(requestId);
+        afterDeliveries(() -> answered(requestId, Answer.DONE));
     }
 
     @Override
@@ -296,16 +304,20 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public void recall(int consumerId) {
-        int mark = begin(FrameType.RECALL);
-        out.putInt(consumerId);
-        out.endFrame(mark);
+        afterDeliveries(() -> {
+            int mark = begin(FrameType.RECALL);
+            out.putInt(consumerId);
+            out.endFrame(mark);
+        });
     }
 
     @Override
     public void consumerEnded(int consumerId, ErrorCode code, String why) {
-        int mark = begin(FrameType.CONSUMER_ENDED);
-        out.putInt(consumerId);
-        out.endWithError(mark, code, why);
+        afterDeliveries(() -> {
+            int mark = begin(FrameType.CONSUMER_ENDED);
+            out.putInt(consumerId);
+            out.endWithError(mark, code, why);
+        });
     }
 
     @Override

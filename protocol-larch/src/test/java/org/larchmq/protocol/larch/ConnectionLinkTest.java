@@ -253,6 +253,37 @@ class ConnectionLinkTest {
         assertThat(link.isWritable()).isTrue();
     }
 
+    private List<FrameType> allOfTheLargeMessage() {
+        for (int i = 0; i < 10 && link.holdsLog(); i++) link.flush();
+        link.flush();
+        return types();
+    }
+
+    @Test
+    void aRecallComesAfterTheLargeMessageThatWouldOvertakeWhatIsGivenBack() {
+        link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        link.recall(1);
+        assertThat(allOfTheLargeMessage()).endsWith(FrameType.DELIVER_PART, FrameType.RECALL);
+    }
+
+    @Test
+    void theEndOfAConsumerComesAfterItsLargeMessage() {
+        link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        link.consumerEnded(1, ErrorCode.AUTHORIZATION, "not any more");
+        assertThat(allOfTheLargeMessage()).endsWith(FrameType.DELIVER_PART, FrameType.CONSUMER_ENDED);
+    }
+
+    @Test
+    void aClientIsNotReadWhileManyAnswersWaitBehindALargeMessage() {
+        link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        int requests = 0;
+        while (!link.isBackedUp() && requests < 1_000_000) link.doneWhenDelivered(requests++);
+        assertThat(requests).isLessThan(100_000);
+        assertThat(allOfTheLargeMessage()).filteredOn(FrameType.REPLY::equals).hasSize(requests);
+        assertThat(link.isBackedUp()).isFalse();
+        assertThat(drained).isPositive();
+    }
+
     @Test
     void aClientThatLeavesLetsGoOfTheLargeMessageThatItWasReading() {
         link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
