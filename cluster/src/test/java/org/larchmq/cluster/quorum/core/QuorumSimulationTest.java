@@ -41,6 +41,18 @@ class QuorumSimulationTest {
         });
     }
 
+    @Test
+    void segmentsAndHeadsThatAreLargerThanUsualAreReplicated() {
+        run(3, SEEDS / 10, seed -> {
+            Random random = new Random(seed);
+            int mostBytes = 200 << random.nextInt(6);
+            Supplier<DiskLog> disks = () -> new StoredLog(random, mostBytes, true);
+            SimulatedCluster cluster = new SimulatedCluster(3, random, Rules::new, disks, 0.01);
+            cluster.sendsBytes = true;
+            return new Storm(cluster);
+        });
+    }
+
     /** The storms are rough enough to find planted faults, too; {@code -Dsimulation.mutants=N} gives each so many seeds. */
     @Test
     void stormsFindPlantedFaults() {

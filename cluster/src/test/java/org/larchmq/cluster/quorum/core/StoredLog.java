@@ -20,10 +20,11 @@ import org.larchmq.store.log.ReplicaLog;
 
 /** The commit log itself, with its recovery, on a simulated disk. Each segment begins with the voters. */
 final class StoredLog implements DiskLog {
-    private static final byte VALUE = 1, EPOCH = 2, VOTERS = 3;
+    private static final byte VALUE = 1, EPOCH = 2, VOTERS = 3, BALLAST = 4;
     private static final CommitLogSettings SMALL = new CommitLogSettings(4096, 8192, 1024, 0, 1024, 512, 1024, 4);
 
     private final Random random;
+    private final boolean isOversized;
     private SimulatedDisk disk;
     private CommitLog log;
     private ReplicaLog replica;
@@ -32,6 +33,12 @@ final class StoredLog implements DiskLog {
     private boolean lostPower;
 
     StoredLog(Random random, int mostBytes) {
+        this(random, mostBytes, false);
+    }
+
+    /** @param isOversized whether some entries, and some heads, are larger than a usual segment */
+    StoredLog(Random random, int mostBytes, boolean isOversized) {
+        this.isOversized = isOversized;
         this.random = random;
         this.mostBytes = mostBytes;
         this.disk = new SimulatedDisk(random.nextLong());
@@ -46,7 +53,7 @@ final class StoredLog implements DiskLog {
                 new Machine(disk, new SimulatedClock(), Runnable::run, random::nextLong),
                 "commitlog",
                 SMALL,
-                opened -> append(VOTERS, voters()));
+                opened -> writeHead());
         RecoveryReport report = log.recover(0, (offset, size, type, epoch, millis, payload) -> {});
         replica = log.replica();
         quorumLog = null; // looked through from the beginning
@@ -125,6 +132,23 @@ final class StoredLog implements DiskLog {
 
     // ---- entries
 
+    private void writeHead() {
+        append(VOTERS, voters());
+        if (!isOversized || voters().size() == 0 || random.nextInt(4) > 0) return;
+        for (int i = 0; i < 7; i++) {
+            log.begin(BALLAST, 800, 0).put(new byte[800]);
+            log.end();
+        }
+    }
+
+    /** Returns the size of the largest segment that has entries. */
+    long largestSegmentBytes() {
+        long largest = 0;
+        for (long at = startOffset(); at < endOffset(); at = next(at))
+            largest = Math.max(largest, replica.read(at, 1).segment().sizeBytes());
+        return largest;
+    }
+
     private void append(byte type, VoterSet voters) {
         ByteBuffer payload = log.begin(type, 8 * voters.size(), 0);
         for (ReplicaId id : voters.ids()) payload.putLong(id.bits());
@@ -133,7 +157,9 @@ final class StoredLog implements DiskLog {
 
     @Override
     public void write(int epoch, long value) {
-        log.begin(VALUE, 8 + random.nextInt(200), 0).putLong(value);
+        if (isOversized && random.nextInt(20) == 0)
+            log.beginOfAnySize(VALUE, 1100 + random.nextInt(8000), 0).putLong(value);
+        else log.begin(VALUE, 8 + random.nextInt(200), 0).putLong(value);
         log.end();
         log.write();
     }
