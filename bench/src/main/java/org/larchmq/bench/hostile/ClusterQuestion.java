@@ -28,6 +28,7 @@ public final class ClusterQuestion {
             var in = new DataInputStream(socket.getInputStream());
             while (true) {
                 byte[] frame = in.readNBytes(in.readInt());
+                if (frame.length == 0 || frame[0] == ANSWER && frame.length < 5) return ""; // it died meanwhile
                 if (frame[0] == ANSWER) return new String(frame, 5, frame.length - 5, StandardCharsets.UTF_8);
             }
         } catch (IOException e) {

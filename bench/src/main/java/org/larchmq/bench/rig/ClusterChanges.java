@@ -28,8 +28,10 @@ final class ClusterChanges {
     private final ClusterProcesses cluster;
     private final HistoryWriter history;
     private final Random random;
+    private final Elections elections;
 
-    ClusterChanges(Rig rig, ClusterProcesses cluster, HistoryWriter history, Random random) {
+    ClusterChanges(Rig rig, ClusterProcesses cluster, HistoryWriter history, Random random, Elections elections) {
+        this.elections = elections;
         this.rig = rig;
         this.cluster = cluster;
         this.history = history;
@@ -54,14 +56,17 @@ final class ClusterChanges {
 
     /** Tells the history of a step after which the leader falls silent. What clients have in their hands then is still that leader's. */
     void silenceLeader(Step step) throws InterruptedException, IOException {
+        long begunNanos = System.nanoTime();
         history.write(HistoryRecord.of(Op.BROKER_KILL, Phase.INFO).build());
         step.run();
+        elections.caused(begunNanos, System.nanoTime());
         Drain.awaitQuiet(history, IN_HAND);
         history.write(HistoryRecord.of(Op.BROKER_START, Phase.INVOKE).build());
     }
 
     /** A client gets on with the next leader when it likes: the moment may be any of those that are marked. */
     void whileHandingOver(Step step) throws InterruptedException, IOException {
+        long begunNanos = System.nanoTime();
         history.write(
                 HistoryRecord.of(Op.BROKER_KILL, Phase.INFO).note("hands over").build());
         AtomicBoolean isOver = new AtomicBoolean();
@@ -78,6 +83,7 @@ final class ClusterChanges {
             isOver.set(true);
             marks.join();
         }
+        elections.caused(begunNanos, System.nanoTime());
         history.write(HistoryRecord.of(Op.BROKER_START, Phase.OK).build());
     }
 

@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.larchmq.bench.rig.ClusterFault.Harm;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
+import org.larchmq.checker.Checker;
+import org.larchmq.checker.HistoryReader;
 import org.larchmq.checker.HistoryWriter;
+import org.larchmq.checker.Verdict;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,6 +67,7 @@ final class ClusterLoop extends Rig {
     private int upMaxMillis;
 
     private final Map<ClusterFault, List<Long>> longestSends = new EnumMap<>(ClusterFault.class);
+    private final Elections elections = new Elections();
     private HistoryWriter history;
     private ClusterProcesses cluster;
     private ClusterChanges changes;
@@ -89,6 +93,8 @@ final class ClusterLoop extends Rig {
         cluster = new ClusterProcesses(this, brokers, network, has(Set.of(Harm.CLOCK)));
         ClusterDisks disks = has(Harm.OF_DISK) ? new ClusterDisks(this, cluster.nodes()) : null;
         cluster.start();
+        LeaderWatch watch = new LeaderWatch(cluster.nodes(), elections);
+        atEnd(watch::close);
         String url = "failover:(" + cluster.nodes().get(0).url() + ")";
         var settings = new SteadyLoad.Settings(
                 jndiFactory, url + "?initialReconnectDelay=50ms&maxReconnectDelay=500ms", producers, rate, sizeBytes);
@@ -96,7 +102,7 @@ final class ClusterLoop extends Rig {
         load.startAndAwait();
         var inMemory = new RestingQueue(jndiFactory, url, DeliveryMode.NON_PERSISTENT);
         var kept = new RestingQueue(jndiFactory, url, DeliveryMode.PERSISTENT);
-        changes = new ClusterChanges(this, cluster, history, random);
+        changes = new ClusterChanges(this, cluster, history, random, elections);
         strikes = new ClusterStrikes(this, cluster, network, disks, changes, load);
         trials = new ReplicaTrials(this, cluster, changes, kept);
         for (int episode = 1; episode <= episodes; episode++) {
@@ -118,15 +124,33 @@ final class ClusterLoop extends Rig {
         say("drained at the end: %s", new TreeMap<>(drained.messages()));
         sayLongestSends();
         load.conclude(this);
-        for (RestingQueue resting : List.of(inMemory, kept)) {
-            String lost = resting.drain(url);
-            if (!lost.isEmpty()) failed("%s", lost);
-            else if (resting.sent() > 0) say("%,d messages that had rested in a queue came, each once", resting.sent());
-        }
+        watch.look();
+        for (RestingQueue resting : List.of(inMemory, kept)) drain(resting, url);
+        watch.close();
         String difference = cluster.awaitSameLogs();
         if (!difference.isEmpty()) failed("the logs are not the same: %s", difference);
         for (Node node : cluster.nodes()) node.process.stop(STOP_LIMIT);
-        conclude(episodes + " faults in a cluster of " + brokers, judge(history));
+        conclude(episodes + " faults in a cluster of " + brokers, judgeWithElections());
+    }
+
+    private void drain(RestingQueue resting, String url) throws JMSException {
+        String wrong = resting.drain(url, () -> !elections.uncaused().isEmpty());
+        if (!wrong.isEmpty()) failed("%s", wrong);
+        else if (resting.excused() > 0)
+            say("%,d resting non-persistent messages went with a leader that failed by itself", resting.excused());
+        else if (resting.sent() > 0) say("%,d messages that had rested in a queue came, each once", resting.sent());
+    }
+
+    /** Elections are noticed late, so they have a file of their own, which the checker merges by time. */
+    private Verdict judgeWithElections() {
+        say(
+                "changes of the leader: %d, to the epochs %s; not caused by the rig: %s",
+                elections.seen().size(),
+                elections.seen().stream().map(Elections.Change::epoch).toList(),
+                elections.uncaused().stream().map(Elections.Change::epoch).toList());
+        HistoryWriter uncaused = openHistory("elections");
+        elections.tell(uncaused::write);
+        return Checker.check(HistoryReader.of(history.file(), uncaused.file()), checkerSettings());
     }
 
     private void play(ClusterFault fault, int episode) throws InterruptedException, IOException, JMSException {

@@ -1,6 +1,7 @@
 package org.larchmq.bench.rig;
 
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -8,6 +9,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import org.larchmq.bench.support.Jndi;
 
 /** Numbered messages that wait in a queue while something happens to the brokers: none may be lost. */
@@ -19,6 +21,7 @@ final class RestingQueue {
     private final String url;
     private final int deliveryMode;
     private int sent;
+    private int excused;
 
     RestingQueue(String jndiFactory, String url, int deliveryMode) {
         this.deliveryMode = deliveryMode;
@@ -37,6 +40,11 @@ final class RestingQueue {
 
     /** Takes all from the broker at a URL. Returns what is wrong; empty when each came once. */
     String drain(String from) throws JMSException {
+        return drain(from, () -> false);
+    }
+
+    /** @param hasLeaderFailed asked at the end; a failure excuses the loss of non-persistent messages, and nothing else */
+    String drain(String from, BooleanSupplier hasLeaderFailed) throws JMSException {
         if (sent == 0) return "";
         BitSet came = new BitSet();
         int twice = 0;
@@ -54,7 +62,16 @@ final class RestingQueue {
             }
         }
         int lost = sent - came.cardinality();
-        return lost + twice == 0 ? "" : lost + " of " + sent + " resting messages are lost, " + twice + " came twice";
+        boolean mayBeLost = deliveryMode == DeliveryMode.NON_PERSISTENT && hasLeaderFailed.getAsBoolean();
+        excused = mayBeLost ? lost : 0;
+        return lost - excused + twice == 0
+                ? ""
+                : lost + " of " + sent + " resting messages are lost, " + twice + " came twice";
+    }
+
+    /** Returns how many messages the last drain has missed with good reason. */
+    int excused() {
+        return excused;
     }
 
     int sent() {

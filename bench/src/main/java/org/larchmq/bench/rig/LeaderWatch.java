@@ -1,0 +1,44 @@
+package org.larchmq.bench.rig;
+
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.larchmq.bench.rig.ClusterProcesses.Node;
+
+/** Asks every broker again and again whether it serves, and in which epoch. A broker that hangs delays no question to another. */
+final class LeaderWatch implements AutoCloseable {
+    private static final int PAUSE_MILLIS = 100;
+    private static final Pattern SERVES = Pattern.compile("\tepoch=(\\d+)\t.*\tanswers=leader\t");
+
+    private final List<Node> nodes;
+    private final Elections elections;
+    private final ScheduledExecutorService threads;
+
+    LeaderWatch(List<Node> nodes, Elections elections) {
+        this.nodes = nodes;
+        this.elections = elections;
+        this.threads = Executors.newScheduledThreadPool(nodes.size());
+        look();
+        for (Node node : nodes)
+            threads.scheduleWithFixedDelay(() -> ask(node), PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Asks all brokers now. */
+    void look() {
+        nodes.forEach(this::ask);
+    }
+
+    private void ask(Node node) {
+        long askedNanos = System.nanoTime();
+        Matcher serves = SERVES.matcher(ClusterProcesses.status(node));
+        if (serves.find()) elections.serves(Integer.parseInt(serves.group(1)), askedNanos, System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}
