@@ -126,7 +126,7 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
         boolean hasScreen = isMac || System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
         if (System.console() == null || !hasScreen) return ExitCodes.OK;
         try {
-            new ProcessBuilder(isMac ? "open" : "xdg-open", address)
+            new ProcessBuilder(RedirectPage.ofThisUser().command(isMac ? "open" : "xdg-open", address))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
