@@ -57,6 +57,7 @@ public final class AuditFile implements Audit, AutoCloseable {
 
     // guarded by this
     private final AuditRate rate = new AuditRate();
+    private final RepeatedCalls repeated = new RepeatedCalls();
     private final List<Timed> waiting = new ArrayList<>();
     private final long[] logins = new long[AuditEvent.Result.values().length];
     private long omitted;
@@ -74,6 +75,7 @@ public final class AuditFile implements Audit, AutoCloseable {
     @Override
     public synchronized void record(AuditEvent event) {
         if (event.action().equals(AuditEvent.LOGIN)) logins[event.result().ordinal()]++;
+        if (repeated.absorbs(event)) return;
         long now = clockMillis.getAsLong();
         if (writer.isShutdown() || waiting.size() >= MAX_WAITING || !rate.admits(event, now)) {
             omitted++;
@@ -99,6 +101,9 @@ public final class AuditFile implements Audit, AutoCloseable {
 
     private void writeAll() {
         writeWaiting();
+        for (AuditEvent sum : endPeriod()) {
+            if (!append(new Timed(clockMillis.getAsLong(), sum))) addOmitted(sum.count());
+        }
         long count = addOmitted(0);
         if (count == 0) return;
         AuditEvent summary = new AuditEvent(
@@ -109,6 +114,10 @@ public final class AuditFile implements Audit, AutoCloseable {
                 AuditEvent.Result.OK,
                 "over the rate limit, or not writable");
         if (append(new Timed(clockMillis.getAsLong(), summary))) addOmitted(-count);
+    }
+
+    private synchronized List<AuditEvent> endPeriod() {
+        return repeated.endPeriod();
     }
 
     private synchronized long addOmitted(long more) {

@@ -17,8 +17,8 @@ final class AuditRate {
     private static final int REFUSALS = 100;
     private static final int OTHERS = 1_000;
 
-    /** What messaging clients and viewers do, as opposed to the changes and looks of operators. */
-    private static final Set<String> ROUTINE = Set.of(AuditEvent.LOGIN, "console", "browse", "create", "delete");
+    /** What messaging clients and viewers do, as opposed to changes. {@link RepeatedCalls} bounds looks. */
+    private static final Set<String> ROUTINE = Set.of(AuditEvent.LOGIN, "console", "create", "delete");
 
     private final Map<List<String>, Integer> bySource = new HashMap<>();
     private long window;

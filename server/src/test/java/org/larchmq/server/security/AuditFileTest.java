@@ -81,4 +81,30 @@ class AuditFileTest {
         audit.flush();
         assertThat(audit.newest("user.remove", 0, 1)).hasSize(1);
     }
+
+    @Test
+    void manyLooksFromManyAddressesAreCountedAndPushNothingOut() {
+        audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
+        for (int i = 0; i < 1_000; i++) {
+            Caller eve = new Caller("eve", "192.0.2." + i % 250, "http", false);
+            audit.record(AuditEvent.ok(eve, "message.show", "orders", ""));
+        }
+        audit.record(AuditEvent.ok(new Caller("eve", "192.0.2.7", "tls", false), "browse", "salaries", ""));
+        audit.record(AuditEvent.ok(ALICE, "message.show", "orders", ""));
+        audit.flush();
+        assertThat(audit.newest("alice", 0, 500)).hasSize(2);
+        assertThat(audit.newest("eve", 0, 500)).hasSize(22);
+        assertThat(audit.newest("\"count\":980", 0, 1))
+                .singleElement()
+                .asString()
+                .contains("eve", "message.show", "orders");
+        assertThat(audit.newest("salaries", 0, 1)).singleElement().asString().contains("eve", "\"count\":1,");
+    }
+
+    @Test
+    void looksAtManyQueuesTakeABoundedNumberOfLines() {
+        for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "message.browse", "q" + i, ""));
+        audit.flush();
+        assertThat(audit.newest("", 0, 500)).hasSize(41).first().asString().contains("alice", "\"*\"", "\"count\":960");
+    }
 }
