@@ -225,6 +225,7 @@ paths:
           type: string
           enum:
           - ready
+          - leader
           - replicas
           - disk
           - memory
@@ -2557,6 +2558,7 @@ components:
           type: string
           enum:
           - ready
+          - leader
           - replicas
           - disk
           - memory

@@ -20,9 +20,12 @@ import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.message.Trail;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Check;
 import org.larchmq.server.monitor.Metrics;
 import org.larchmq.server.monitor.Reading;
+import org.larchmq.server.monitor.Shared;
 import org.larchmq.server.operation.Gateway;
+import org.larchmq.server.operation.LeaderChecks;
 import org.larchmq.server.operation.Operation;
 import org.larchmq.server.operation.Operations;
 import org.larchmq.server.operation.Services;
@@ -55,12 +58,9 @@ final class Routes extends Handler.Abstract {
         table.put(
                 "/health/ready",
                 new Route("GET", asked -> Health.of(List.of(services.monitor().ready()))));
-        table.put(
-                "/health/checks",
-                new Route(
-                        "GET",
-                        asked -> Health.of(
-                                services.monitor().checks(services.monitor().readShared()))));
+        Shared<List<Check>> checks =
+                new Shared<>(() -> LeaderChecks.all(services, services.monitor().readShared()));
+        table.put("/health/checks", new Route("GET", asked -> Health.of(checks.get())));
         table.put("/metrics", new Route("GET", this::metrics));
         table.put(
                 Operation.API + "openapi.yaml",

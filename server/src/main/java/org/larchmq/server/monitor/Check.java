@@ -14,6 +14,7 @@ public record Check(Name name, Status status, String detail, String remedy) {
     /** What is checked. */
     public enum Name {
         READY,
+        LEADER,
         REPLICAS,
         DISK,
         MEMORY,

@@ -3,8 +3,6 @@ package org.larchmq.server.monitor;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Views.Backlog;
@@ -20,8 +18,7 @@ import org.larchmq.tls.TlsException;
 public final class Monitor {
     private final Node node;
     private final CurrentTls tls; // null without TLS
-    private FutureTask<Reading> shared; // guarded by this, as is the next
-    private long sharedNanos;
+    private final Shared<Reading> shared = new Shared<>(this::read);
     private volatile String tlsTrouble = "";
     private volatile AdminSettings.Thresholds thresholds;
 
@@ -70,17 +67,7 @@ public final class Monitor {
 
     /** Returns a reading that serves all callers of one second, so that those without a login cannot keep the broker busy. */
     public Reading readShared() {
-        FutureTask<Reading> reading = sharedReading();
-        reading.run(); // does nothing when another caller was first
-        return Node.await(reading);
-    }
-
-    private synchronized FutureTask<Reading> sharedReading() {
-        if (shared == null || shared.isDone() && System.nanoTime() - sharedNanos > TimeUnit.SECONDS.toNanos(1)) {
-            shared = new FutureTask<>(this::read);
-            sharedNanos = System.nanoTime();
-        }
-        return shared;
+        return shared.get();
     }
 
     /** Judges readiness alone, which needs no walk over the destinations. */

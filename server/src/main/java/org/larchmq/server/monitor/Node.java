@@ -1,6 +1,7 @@
 package org.larchmq.server.monitor;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 /** The broker of this process, from before its recovery to its stop. Any thread. */
 public final class Node {
     /** Less than an HTTP request may take. */
-    private static final int PATIENCE_SECONDS = 20;
+    public static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /** What the broker is doing. */
     public enum Phase {
@@ -121,8 +122,13 @@ public final class Node {
 
     /** @throws AdminException when the result fails or takes too long */
     public static <T> T await(Future<T> result) {
+        return await(result, PATIENCE);
+    }
+
+    /** @throws AdminException when the result fails or takes longer than the patience */
+    public static <T> T await(Future<T> result, Duration patience) {
         try {
-            return result.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return result.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException ? noAnswer() : AdminException.of(e.getCause());
         } catch (TimeoutException e) {

@@ -4,9 +4,7 @@ import static org.larchmq.server.operation.Operation.changing;
 import static org.larchmq.server.operation.Operation.reading;
 
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.access.ConsoleRole;
@@ -101,25 +99,13 @@ public final class BrokerOperations {
     }
 
     private static Page<Check> check(Call call) {
-        Monitor monitor = call.services().monitor();
-        Map<Check.Name, Check> all = new EnumMap<>(Check.Name.class);
-        for (Check check : checksOfLeader(call)) all.put(check.name(), check);
-        for (Check check : monitor.checks(monitor.read())) all.put(check.name(), check);
-        List<Check> chosen = all.values().stream()
+        List<Check> chosen = LeaderChecks.all(
+                        call.services(), call.services().monitor().read())
+                .stream()
                 .filter(check -> call.get(CHECK).orElse(check.name()) == check.name())
                 .toList();
         if (chosen.isEmpty()) call.services().node().administrator(); // says why this broker cannot know
         return Page.of(chosen);
-    }
-
-    /** Only the leader knows the messages and the replicas, and a follower must not pass for lack of knowledge. */
-    private static List<Check> checksOfLeader(Call call) {
-        if (call.services().node().phase() != Node.Phase.FOLLOWING) return List.of();
-        return LeaderCalls.send(new Call(Operations.named("overview"), call.caller(), "", Map.of(), call.services()))
-                .stream()
-                .flatMap(overview -> Json.objects(Json.object(overview).get("checks")).stream())
-                .map(Check::read)
-                .toList();
     }
 
     private static Page<History.Sample> history(Call call) {

@@ -33,7 +33,9 @@ public final class Gateway {
      */
     public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
         Call call = new Call(operation, caller, token, arguments, services);
-        return call(call, !call.isLocal() && services.node().phase() == Node.Phase.FOLLOWING);
+        boolean isFollower = services.node().phase() == Node.Phase.FOLLOWING;
+        if (isFollower) services.logins().lease().check(caller);
+        return call(call, isFollower && !call.isLocal());
     }
 
     /** Without a leader an operation that reads runs here, and says what this broker knows or why it cannot. */

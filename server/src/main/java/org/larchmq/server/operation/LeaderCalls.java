@@ -2,6 +2,7 @@ package org.larchmq.server.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.larchmq.broker.access.Caller;
@@ -17,11 +18,15 @@ public final class LeaderCalls {
 
     /** Returns the leader's result; empty when no leader has taken the call. */
     static Optional<Object> send(Call call) {
+        return send(call, Node.PATIENCE);
+    }
+
+    static Optional<Object> send(Call call, Duration patience) {
         byte[] request = Json.text(Json.of(
                         "operation", call.operation().name(), "caller", call.caller(), "arguments", call.arguments()))
                 .getBytes(UTF_8);
         byte[] answer =
-                Node.await(call.services().node().inspection().orElseThrow().callLeader(request));
+                Node.await(call.services().node().inspection().orElseThrow().callLeader(request), patience);
         if (answer.length == 0) return Optional.empty();
         Map<String, Object> reply = Json.readObject(answer);
         if (reply.containsKey("problem")) throw AdminException.read(Json.object(reply.get("problem")));

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
@@ -41,6 +42,7 @@ public final class Logins {
     private final Authenticator authenticator;
     private final byte[] ownerSecret;
     private final LongSupplier nanoTime;
+    private final RulesLease lease;
     private final SecureRandom random = new SecureRandom();
     /** By the hash of the token, so that the time of a lookup says nothing about it. Guarded by this. */
     private final Map<String, Grantee> issued = new LinkedHashMap<>();
@@ -60,10 +62,16 @@ public final class Logins {
     private record Grantee(Login login, long endNanos, boolean isTicket) {}
 
     /** @param ownerSecret the token of whoever can read the data directory */
-    Logins(Authenticator authenticator, String ownerSecret, LongSupplier nanoTime) {
+    Logins(Authenticator authenticator, String ownerSecret, BooleanSupplier hasLeader, LongSupplier nanoTime) {
+        this.lease = new RulesLease(hasLeader, nanoTime);
         this.authenticator = authenticator;
         this.ownerSecret = ownerSecret.getBytes(UTF_8);
         this.nanoTime = nanoTime;
+    }
+
+    /** Returns what says for how long the users behind the tokens are trusted without a leader. */
+    public RulesLease lease() {
+        return lease;
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 import org.larchmq.broker.access.Access;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.job.Jobs;
+import org.larchmq.server.monitor.Check;
 import org.larchmq.server.monitor.History;
 import org.larchmq.server.monitor.Monitor;
 import org.larchmq.server.monitor.Node;
@@ -19,7 +20,11 @@ public record Services(Node node, Monitor monitor, History history, Jobs jobs, L
                 monitor,
                 new History(),
                 new Jobs(node.settings().dataDirectory()),
-                new Logins(node.settings().authenticator(), ownerSecret, System::nanoTime),
+                new Logins(
+                        node.settings().authenticator(),
+                        ownerSecret,
+                        () -> monitor.ready().status() == Check.Status.OK,
+                        System::nanoTime),
                 new LiveSettings(configuration, reread, node.settings(), monitor));
     }
 

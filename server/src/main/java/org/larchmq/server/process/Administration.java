@@ -145,6 +145,7 @@ public final class Administration implements AutoCloseable {
 
     private void sample(Services services) {
         try {
+            services.logins().lease().renew();
             if (node.phase() == Node.Phase.SERVING) services.history().sample(node);
         } catch (AdminException | RejectedExecutionException e) {
             LOG.debug("The charts lack a sample", e);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,6 +135,6 @@ class MetricsTest {
                 .allMatch(check ->
                         check.status() != Check.Status.OK && !check.remedy().isEmpty())
                 .extracting(Check::name)
-                .containsExactly(Check.Name.values());
+                .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Check.Name.LEADER))); // see LeaderChecksTest
     }
 }

@@ -19,6 +19,7 @@ class LoginsTest {
     private final Logins logins = new Logins(
             (user, password) -> CompletableFuture.completedFuture(user.isEmpty() || password.equals("right")),
             "",
+            () -> true,
             nanos::get);
 
     private String logIn(Caller from, Object... request) {

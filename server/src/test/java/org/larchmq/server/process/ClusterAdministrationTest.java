@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.server.json.Json;
@@ -49,6 +54,8 @@ class ClusterAdministrationTest {
                             "send", "orders", "x", "--data", brokers.get(2).data.toString()))
                     .contains("larchmq message send");
 
+            String healthWithLeader = health(follower);
+
             brokers.get(0).process.kill();
             eventually(() -> assertThat(Json.object(
                             follower.call("destination show", orders).get("figures")))
@@ -68,6 +75,36 @@ class ClusterAdministrationTest {
                     .hasMessageContaining("needs the leader");
             assertThatThrownBy(() -> follower.call("audit", Map.of("leader", true)))
                     .hasMessageContaining("needs the leader");
+
+            SoftAssertions softly = new SoftAssertions();
+            softly.assertThat(healthWithLeader).contains("\"lag\"", "\"leader\":\"ok\"");
+            softly.assertThat(follower.call("check", Map.of()).toString()).contains("name=leader, status=critical");
+            eventually(() -> assertThat(health(follower)).contains("\"ready\":\"critical\""));
+            softly.assertThat(health(follower)).contains("\"leader\":\"critical\"");
+            follower.logIn("ann", password).call("settings", Map.of()); // the leader was lost a moment ago
+            assertOnlyTheOwnerIsServedAfterARestart(brokers, password, softly);
+            softly.assertAll();
         }
+    }
+
+    private static void assertOnlyTheOwnerIsServedAfterARestart(
+            TestBrokers brokers, String password, SoftAssertions softly) throws Exception {
+        brokers.get(2).process.kill();
+        brokers.startAgain(brokers.get(2), brokers.get(1));
+        AdminClient owner =
+                AdminClient.of(RunningBroker.read(brokers.get(2).data).orElseThrow());
+        eventually(() -> owner.call("settings", Map.of()));
+        eventually(() -> owner.logIn("ann", password));
+        softly.assertThatThrownBy(() -> owner.logIn("ann", password).call("settings", Map.of()))
+                .hasMessageContaining("may be out of date");
+    }
+
+    private static String health(AdminClient broker) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(broker.url() + "/health/checks"))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .replaceAll("\\s", "");
     }
 }

@@ -1,0 +1,66 @@
+package org.larchmq.server.operation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Check;
+import org.larchmq.server.monitor.Node;
+import org.larchmq.server.monitor.Reading;
+
+/**
+ * Completes the checks of a follower. Only the leader knows the messages and the replicas, and a follower must not pass for lack
+ * of knowledge: the check {@code leader} says whether the leader's checks have come.
+ */
+public final class LeaderChecks {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Caller BROKER = new Caller(Caller.OWNER, "", "check", false);
+
+    private LeaderChecks() {}
+
+    /** Returns the checks of a reading, on a follower with those of its leader. */
+    public static List<Check> all(Services services, Reading reading) {
+        List<Check> own = services.monitor().checks(reading);
+        if (reading.phase() != Node.Phase.FOLLOWING) return own;
+        Call overview = new Call(Operations.named("overview"), BROKER, "", Map.of(), services);
+        return complete(own, () -> LeaderCalls.send(overview, PATIENCE));
+    }
+
+    /** @param askLeader gives the leader's overview; empty when no leader has taken the call */
+    static List<Check> complete(List<Check> own, Supplier<Optional<Object>> askLeader) {
+        Map<Check.Name, Check> all = new EnumMap<>(Check.Name.class);
+        for (Check check : ofLeader(askLeader)) all.put(check.name(), check);
+        for (Check check : own) all.put(check.name(), check);
+        return List.copyOf(all.values());
+    }
+
+    private static List<Check> ofLeader(Supplier<Optional<Object>> askLeader) {
+        Optional<Map<String, Object>> overview;
+        try {
+            overview = askLeader.get().map(Json::object);
+        } catch (AdminException e) {
+            return missing("The leader has not answered (" + Json.word(e.error()) + ")");
+        }
+        if (overview.isEmpty()) return missing("No leader has answered");
+        if (!Json.word(Node.Phase.SERVING).equals(overview.get().get("phase")))
+            return missing("The broker that was asked leads no more");
+        List<Check> checks = new ArrayList<>();
+        for (Map<String, Object> check : Json.objects(overview.get().get("checks"))) checks.add(Check.read(check));
+        checks.add(new Check(Check.Name.LEADER, Check.Status.OK, "The leader has sent its checks", ""));
+        return checks;
+    }
+
+    private static List<Check> missing(String why) {
+        return List.of(new Check(
+                Check.Name.LEADER,
+                Check.Status.CRITICAL,
+                why + ", so replicas, disk, memory and messages are not checked",
+                "See who leads with 'larchmq cluster status', and run the check there"));
+    }
+}
