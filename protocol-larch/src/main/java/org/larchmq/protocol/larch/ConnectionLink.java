@@ -1,7 +1,6 @@
 package org.larchmq.protocol.larch;
 
 import io.netty.channel.Channel;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,23 +10,19 @@ import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.wire.ClusterView;
-import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
 
 /**
  * Collects what goes to one client and sends it in one write per cycle. Consecutive deliveries to a consumer share a
- * frame, consecutive receipts a range. Shard thread only.
+ * frame, consecutive receipts a range. Deliveries alone may wait for a later cycle, see {@link DeliveryPace}. Shard thread only.
  */
 final class ConnectionLink implements SessionOutput {
-    /** A DELIVER frame is closed when it holds this much. */
-    private static final int FRAME_BYTES = 128 * 1024;
     /** Beyond this much collected, nothing more is delivered until it is sent. */
     private static final int MAX_COLLECTED_BYTES = 1 << 20;
 
@@ -56,16 +51,14 @@ final class ConnectionLink implements SessionOutput {
     private final List<Runnable> behindLarge = new ArrayList<>(0);
     private LargeDelivery large;
     private final FrameBuffer out;
+    private final DeliverFrames deliveries;
     private final EarlyAnswers early = new EarlyAnswers();
     private final DeliveryPace pace;
     private boolean isTouched;
+    /** Whether the output has more than small deliveries, so that it is not held. */
     private boolean isAwaited;
+
     private Consumer<ErrorCode> refusalCounter = code -> {};
-    private int openFrame = -1;
-    private int openConsumer;
-    private long openNextSequence;
-    private int openCountAt;
-    private int openCount;
     private long receiptFrom;
     private int receiptCount;
     private int sendWindowBytes = -1; // what was said last
@@ -86,6 +79,7 @@ final class ConnectionLink implements SessionOutput {
         this.freeAgain = told.freeAgain();
         this.pace = new DeliveryPace(paces, this::releaseHeld);
         this.out = new FrameBuffer(channel.alloc());
+        this.deliveries = new DeliverFrames(out);
     }
 
     void onRefusal(Consumer<ErrorCode> counter) {
@@ -150,49 +144,17 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public void deliver(int consumerId, long sequence, int deliveryCount, MessageRef message, Trail trail) {
-        if (message.isLarge()) {
-            deliverLarge(consumerId, sequence, deliveryCount, message, trail);
-            return;
-        }
-        boolean joins = openFrame >= 0
-                && openConsumer == consumerId
-                && openNextSequence == sequence
-                && out.size() - openFrame < FRAME_BYTES;
         touch();
-        if (!joins) openDeliverFrame(consumerId, sequence);
-        out.putByte(flags(deliveryCount, trail));
-        out.putShort(deliveryCount);
-        out.putInt(message.size());
-        out.put(message.buffer(), message.at(), message.size());
-        if (trail != null) out.putEncoded(trail::encode);
-        openCount++;
-        openNextSequence = sequence + 1;
-    }
-
-    private static int flags(int deliveryCount, Trail trail) {
-        return (deliveryCount > 1 ? DeliverFrame.REDELIVERED : 0) | (trail != null ? DeliverFrame.TRAIL : 0);
+        if (message.isLarge()) deliverLarge(consumerId, sequence, deliveryCount, message, trail);
+        else deliveries.add(consumerId, sequence, deliveryCount, message, trail);
     }
 
     /** Sends the head; the body follows as the client takes it, and nothing else is delivered meanwhile. */
     private void deliverLarge(int consumerId, long sequence, int deliveryCount, MessageRef message, Trail trail) {
         if (large != null) throw new IllegalStateException("a large message is under way already");
         MessageBodies.Body body = bodies.open(message);
-        ByteBuffer buffer = message.buffer();
-        int at = message.at();
-        int headBytes = MessageLayout.bodyAt(buffer, at) - at;
-        int mark = begin(FrameType.DELIVER_LARGE);
-        out.putInt(consumerId);
-        out.putLong(sequence);
-        out.putInt(1);
-        out.putByte(flags(deliveryCount, trail));
-        out.putShort(deliveryCount);
-        out.putInt(headBytes);
-        int head = out.size();
-        out.put(buffer, at, headBytes);
-        out.patchByte(head + MessageLayout.FLAGS, buffer.get(at + MessageLayout.FLAGS) & ~MessageLayout.FLAG_LARGE);
-        out.patchInt(head + MessageLayout.BODY_SIZE, body.bytes());
-        if (trail != null) out.putEncoded(trail::encode);
-        out.endFrame(mark);
+        isAwaited = true;
+        deliveries.addHead(consumerId, sequence, deliveryCount, message, trail, body.bytes());
         large = new LargeDelivery(consumerId, sequence, body);
     }
 
@@ -234,24 +196,6 @@ final class ConnectionLink implements SessionOutput {
         if (early.stopWaiting()) touch();
     }
 
-    private void openDeliverFrame(int consumerId, long sequence) {
-        closeDeliverFrame();
-        openFrame = out.beginFrame(FrameType.DELIVER);
-        out.putInt(consumerId);
-        out.putLong(sequence);
-        openCountAt = out.size();
-        out.putInt(0);
-        openConsumer = consumerId;
-        openCount = 0;
-    }
-
-    private void closeDeliverFrame() {
-        if (openFrame < 0) return;
-        out.patchInt(openCountAt, openCount);
-        out.endFrame(openFrame);
-        openFrame = -1;
-    }
-
     @Override
     public void confirmed(long sendSequence) {
         if (receiptCount > 0 && receiptFrom + receiptCount == sendSequence) {
@@ -267,7 +211,7 @@ final class ConnectionLink implements SessionOutput {
 
     private void writeReceipts() {
         if (receiptCount == 0) return;
-        closeDeliverFrame();
+        deliveries.close();
         int mark = out.beginFrame(FrameType.RECEIPT);
         out.putShort(1);
         out.putLong(receiptFrom);
@@ -368,7 +312,7 @@ final class ConnectionLink implements SessionOutput {
     /** Nothing more goes to the client. */
     void abandon() {
         if (large != null) endLarge();
-        openFrame = -1;
+        deliveries.abandon();
         receiptCount = 0;
         out.release();
     }
@@ -376,7 +320,7 @@ final class ConnectionLink implements SessionOutput {
     private int begin(FrameType type) {
         touch();
         isAwaited = true;
-        closeDeliverFrame();
+        deliveries.close();
         return out.beginFrame(type);
     }
 
@@ -395,7 +339,7 @@ final class ConnectionLink implements SessionOutput {
     public void flush() {
         isTouched = false;
         if (!isAwaited && large == null && out.size() > 0 && pace.holds(out.size())) return;
-        closeDeliverFrame();
+        deliveries.close();
         writeReceipts();
         if (large != null && channel.isWritable()) writeLarge();
         if (out.size() == 0 || !early.mustSend(out.size())) return;
