@@ -21,7 +21,7 @@ class CommandLineTest {
     @Test
     void everyRigHasHelp() {
         for (String rig : Rigs.commandLine().getSubcommands().keySet()) {
-            if (List.of("idle-connections", "attacker").contains(rig)) continue; // not for people
+            if (List.of("idle-connections", "attacker", "tls-attacker").contains(rig)) continue; // not for people
             assertThat(run(rig, "--help")).as(rig).isZero();
         }
         assertThat(out.toString()).contains("kill-loop", "power-cut");

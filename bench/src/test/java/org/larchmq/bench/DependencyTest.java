@@ -26,6 +26,7 @@ class DependencyTest {
                         "picocli..",
                         "org.HdrHistogram..",
                         "java..",
+                        "javax.net.ssl",
                         "javax.transaction.xa..",
                         "jakarta.transaction..",
                         "com.arjuna..",

@@ -30,6 +30,8 @@ import picocli.CommandLine.Command;
             XaKill.class,
             XaApplication.class,
             Hostile.class,
+            TlsFlood.class,
+            TlsAttacker.class,
             Space.class,
             Attacker.class,
             Check.class

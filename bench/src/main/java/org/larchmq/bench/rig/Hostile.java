@@ -3,7 +3,6 @@ package org.larchmq.bench.rig;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -148,10 +147,7 @@ final class Hostile extends Rig {
     }
 
     private List<String> command() {
-        List<String> command = OtherMachine.prefix();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx1g", "-cp", System.getProperty("java.class.path"), "org.larchmq.bench.Rigs"));
-        command.addAll(List.of("attacker", "--port=" + port, "--seed=" + seed, "--only=" + only));
+        List<String> command = OtherMachine.java("attacker", "--port=" + port, "--seed=" + seed, "--only=" + only);
         command.addAll(List.of("--time=" + time.toMillis() + "ms", "--each=" + each.toMillis() + "ms"));
         command.addAll(List.of("--nothing=" + alone.toMillis() + "ms", "--busy=" + control.toMillis() + "ms"));
         return command;

@@ -26,6 +26,15 @@ final class OtherMachine {
         return prefix;
     }
 
+    /** Returns the command that runs a hidden subcommand of the rigs in such a process. */
+    static List<String> java(String... arguments) {
+        List<String> command = prefix();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx1g", "-cp", System.getProperty("java.class.path"), "org.larchmq.bench.Rigs"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
     private static boolean isThere(String program) {
         for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
             if (Files.isExecutable(Path.of(directory, program))) return true;
