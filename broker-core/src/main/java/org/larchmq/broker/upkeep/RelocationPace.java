@@ -81,6 +81,8 @@ final class RelocationPace {
         long start = log.startOffset();
         long freed = Math.max(0, start - Math.max(startSeen, emptiedBefore));
         endKeptUpWith = Math.min(log.endOffset(), endKeptUpWith + freed);
+        // what was moved earlier is gone: consumers cannot be further behind than the log is long
+        if (freed > 0) endKeptUpWith = Math.max(endKeptUpWith, start);
         startSeen = start;
         return log.endOffset() - endKeptUpWith >= segments(1) || !log.acceptsMessages();
     }

@@ -67,6 +67,16 @@ class RelocationPaceTest {
     }
 
     @Test
+    void aLogIsNoLongerStuckWhenConsumersHaveCaughtUp() {
+        grow(3.1);
+        store.log().deleteSegmentsBefore(2 * segment);
+        assertThat(pace.isStuck(2 * segment)).as("two segments were moved").isTrue();
+        grow(1.1);
+        store.log().deleteSegmentsBefore(4 * segment);
+        assertThat(pace.isStuck(2 * segment)).isFalse();
+    }
+
+    @Test
     void aCountHoldsUntilTheLogHasGrownByASegment() {
         assertThat(pace.isCounted(0)).isFalse();
         countNow();
