@@ -196,6 +196,15 @@ public final class SessionConsumers {
         cycle.schedule();
     }
 
+    /** Returns the credit of a consumer's last delivery, which never arrives. */
+    public void notDelivered(int consumerId) {
+        Consumer consumer = find(consumerId);
+        if (consumer == null || consumer.isClosed()) return;
+        consumer.returnLastCredit();
+        consumer.feed().consumerReady();
+        cycle.schedule();
+    }
+
     /** An application waits for a message. */
     public void applicationWaits(int consumerId) {
         Consumer consumer = find(consumerId);

@@ -28,6 +28,9 @@ public final class Consumer implements Taker {
     private Client client;
     private long creditMessages;
     private long creditBytes;
+    /** Credit that the last delivery has used; 0 when the credit was revoked since. */
+    private int lastCreditBytes;
+
     private boolean closed;
     private boolean waiting;
     private boolean wantsRecall;
@@ -154,6 +157,7 @@ public final class Consumer implements Taker {
         wantsRecall = false;
         creditMessages = 0;
         creditBytes = 0;
+        lastCreditBytes = 0;
     }
 
     /**
@@ -191,6 +195,13 @@ public final class Consumer implements Taker {
     void useCredit(int bytes) {
         creditMessages--;
         creditBytes -= bytes;
+        lastCreditBytes = bytes;
+    }
+
+    /** Returns the credit of the last delivery, unless all credit was revoked since: the client then grants it anew. */
+    public void returnLastCredit() {
+        if (lastCreditBytes > 0) addCredit(1, lastCreditBytes);
+        lastCreditBytes = 0;
     }
 
     /** Its application waits for a message and has none. */

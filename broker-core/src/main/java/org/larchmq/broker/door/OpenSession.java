@@ -327,6 +327,11 @@ public final class OpenSession implements BrokerSession {
     }
 
     @Override
+    public void notDelivered(int consumerId) {
+        consumers.notDelivered(consumerId);
+    }
+
+    @Override
     public void leave(int requestId) {
         begin();
         branches.left(transactions);

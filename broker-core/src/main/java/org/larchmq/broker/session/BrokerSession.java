@@ -164,6 +164,12 @@ public interface BrokerSession {
     /** The client can be written to again. */
     void writable();
 
+    /**
+     * Records that a consumer's last delivery never arrives, because the body of the large message is damaged. The client cannot
+     * return its credit, so the broker does. The consumer holds the message until it ends.
+     */
+    void notDelivered(int consumerId);
+
     /** Ends the session in order; the answer also confirms everything that was acknowledged. */
     void leave(int requestId);
 

@@ -143,6 +143,24 @@ class SessionConsumersTest {
         assertThatThrownBy(() -> client.browse(9, 0, reply -> {})).isInstanceOf(ProtocolException.class);
     }
 
+    @Test
+    void aDeliveryThatNeverArrivesCostsNoCredit() {
+        consume(1, "", 1);
+        broker.run();
+        client.session().notDelivered(1);
+        broker.run();
+        assertThat(client.deliveries).hasSize(2);
+    }
+
+    @Test
+    void creditThatWasTakenBackDoesNotReturnWithADeliveryThatNeverArrives() {
+        consume(1, "", 1);
+        broker.answer(then -> client.drain(1, true, then));
+        client.session().notDelivered(1);
+        broker.run();
+        assertThat(client.deliveries).hasSize(1);
+    }
+
     /** While selectors have used up the time of a turn, each of them would wait for its answer in the broker's memory. */
     @Test
     void aFloodOfDrainsEndsItsConnectionBeforeItFillsTheMemory() {

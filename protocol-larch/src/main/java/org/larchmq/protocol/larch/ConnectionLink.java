@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
@@ -59,6 +60,7 @@ final class ConnectionLink implements SessionOutput {
     private boolean isAwaited;
 
     private Consumer<ErrorCode> refusalCounter = code -> {};
+    private IntConsumer notDelivered = consumerId -> {};
     private long receiptFrom;
     private int receiptCount;
     private int sendWindowBytes = -1; // what was said last
@@ -84,6 +86,11 @@ final class ConnectionLink implements SessionOutput {
 
     void onRefusal(Consumer<ErrorCode> counter) {
         refusalCounter = counter;
+    }
+
+    /** @param listener told the consumer whose large message could not be read to its end */
+    void onNotDelivered(IntConsumer listener) {
+        notDelivered = listener;
     }
 
     @Override
@@ -161,6 +168,7 @@ final class ConnectionLink implements SessionOutput {
     private void writeLarge() {
         while (out.size() < MAX_COLLECTED_BYTES) {
             if (large.writePart(out)) continue;
+            if (!large.isWhole()) notDelivered.accept(large.consumerId());
             endLarge();
             freeAgain.run();
             return;

@@ -75,6 +75,7 @@ final class Handshake {
         ConnectionLink link = connection.newLink(door);
         link.onRefusal(endpoint.tallies()::refused);
         BrokerSession session = door.open(login, link);
+        link.onNotDelivered(session::notDelivered);
         session.client().product(hello.product());
         int compressions = endpoint.settings().compression();
         LarchSession opened = new LarchSession(session, identity, compressions);

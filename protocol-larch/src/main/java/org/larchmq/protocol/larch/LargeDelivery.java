@@ -45,6 +45,15 @@ final class LargeDelivery implements AutoCloseable {
         return true;
     }
 
+    int consumerId() {
+        return consumerId;
+    }
+
+    /** Whether all of the body was written. */
+    boolean isWhole() {
+        return bodyAt == body.bytes();
+    }
+
     @Override
     public void close() {
         body.close();

@@ -21,6 +21,8 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.DeliveryPace;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 import org.larchmq.wire.FrameType;
 
 class ConnectionLinkTest {
@@ -34,6 +36,7 @@ class ConnectionLinkTest {
     private int freeAgain;
     private int drained;
     private int openBodies;
+    private boolean isDamaged;
     private final DeliveryPace.Loop paces = new DeliveryPace.Loop(() -> nowNanos, afterHold::add);
     private final ConnectionLink link = new ConnectionLink(
             channel,
@@ -62,6 +65,7 @@ class ConnectionLinkTest {
 
         @Override
         public ByteBuffer next() {
+            if (isDamaged) throw new StoreException(StoreError.DAMAGED_ENTRY, "log", at, "a test has damaged it", null);
             at += 100_000;
             return ByteBuffer.allocate(100_000);
         }
@@ -264,6 +268,20 @@ class ConnectionLinkTest {
         link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
         link.recall(1);
         assertThat(allOfTheLargeMessage()).endsWith(FrameType.DELIVER_PART, FrameType.RECALL);
+    }
+
+    @Test
+    void theBrokerLearnsOfALargeMessageThatCannotBeReadToItsEnd() {
+        List<Integer> consumers = new ArrayList<>();
+        link.onNotDelivered(consumers::add);
+        link.deliver(6, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        allOfTheLargeMessage();
+        link.deliver(7, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        link.flush();
+        isDamaged = true;
+        allOfTheLargeMessage();
+        assertThat(consumers).containsExactly(7);
+        assertThat(openBodies).isZero();
     }
 
     @Test
