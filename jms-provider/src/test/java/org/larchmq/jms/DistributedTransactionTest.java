@@ -128,6 +128,35 @@ class DistributedTransactionTest {
         resource.commit(third, true);
     }
 
+    @Test
+    void aMessageThatIsUnderWayWhenABranchEndsWaitsWithItsKey() throws Exception {
+        XAConnection connection = factories
+                .sibling("tcp://localhost:" + broker.port() + "?requestTimeout=20s&prefetchBytes=128MiB")
+                .createXAConnection();
+        open.add(connection);
+        connection.start();
+        XASession session = connection.createXASession();
+        XAResource resource = session.getXAResource();
+        sendWithKey(session, "a", "a1");
+        sendWithKey(session, "a", "a2");
+        for (int i = 3; i <= 22; i++) sendWithKey(session, "a", "a" + i + " ".repeat(3_000_000));
+        sendWithKey(session, "b", "b1");
+        Xid first = newXid();
+        resource.start(first, XAResource.TMNOFLAGS);
+        MessageConsumer consumer = session.createConsumer(session.createQueue("steps"));
+        assertThat(next(consumer)).isEqualTo("a1");
+        resource.end(first, XAResource.TMSUCCESS);
+        resource.prepare(first);
+
+        Xid second = newXid();
+        resource.start(second, XAResource.TMNOFLAGS);
+        assertThat(next(consumer).strip()).isEqualTo("b1");
+        resource.commit(first, false);
+        for (int i = 2; i <= 22; i++) assertThat(next(consumer).strip()).isEqualTo("a" + i);
+        resource.end(second, XAResource.TMSUCCESS);
+        resource.commit(second, true);
+    }
+
     @AfterEach
     void stop() throws Exception {
         for (AutoCloseable each : open) each.close();

@@ -199,18 +199,14 @@ public final class ConsumerInbox implements ReturnNotes {
         return buffer.dropIf(keys::include);
     }
 
-    /** As {@link #dropFollowers}, and counts the messages as consumed, so that their credit goes back. */
-    AckRanges consumeFollowers() {
-        return buffer.dropIf(message -> {
-            if (!keys.include(message)) return false;
-            credit.consumed(message.size());
-            return true;
-        });
-    }
-
     /** Messages that are buffered. */
     int buffered() {
         return buffer.size();
+    }
+
+    /** Bytes of the messages that are buffered. Takes time for each of them. */
+    long bufferedBytes() {
+        return buffer.bytes();
     }
 
     /** Drops the later half of what is buffered. Returns the messages' numbers, so that they can be given back. */

@@ -3,8 +3,6 @@ package org.larchmq.jms.internal.receive;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import org.larchmq.message.ByteWriter;
-import org.larchmq.wire.FrameType;
 
 /**
  * The consumers of a session that the broker knows. Closed ones stay while the application holds unacknowledged
@@ -47,18 +45,5 @@ final class Consumers implements Iterable<ConsumerInbox> {
     void clearDelivered() {
         for (ConsumerInbox consumer : all) consumer.forgetDelivered();
         all.removeIf(consumer -> consumer.isClosed() && !consumer.holdsSeen());
-    }
-
-    /** Gives up what is buffered and has the key of a message in the unit, and encodes that. */
-    void giveBackFollowers(ByteWriter out) {
-        for (ConsumerInbox consumer : all) {
-            if (!consumer.isTracked() || consumer.isClosed() || consumer.keys().isEmpty()) continue;
-            Credit credit = consumer.credit();
-            AckGroups back = AckGroups.begin(out, FrameType.RETURN, 0, 0);
-            back.add(consumer.id(), consumer.lastSeen(), consumer.consumeFollowers());
-            if (!back.end() || credit.isRecalled()) continue;
-            Credit.encode(consumer.id(), credit.dueMessages(), credit.dueBytes(), out);
-            credit.returned();
-        }
     }
 }

@@ -117,9 +117,10 @@ public final class Credits {
         credit.setDemanded(false);
         if (!consumer.isTracked() || !credit.isGranted() || consumer.isClosed()) return;
         credit.returned();
-        int messages = Math.max(1, credit.prefetch())
-                - consumer.buffered(); // the credit of those follows when they are consumed
-        if (messages > 0) Credit.encode(consumer.id(), messages, credit.prefetchBytes(), out);
+        // the credit of what is buffered follows when it is consumed
+        int messages = Math.max(0, Math.max(1, credit.prefetch()) - consumer.buffered());
+        int bytes = (int) Math.max(0, credit.prefetchBytes() - consumer.bufferedBytes());
+        Credit.encode(consumer.id(), messages, bytes, out);
     }
 
     private static void encodeDrain(int requestId, ConsumerInbox consumer, int flags, ByteWriter out) {

@@ -76,6 +76,17 @@ final class MessageBuffer {
         return size;
     }
 
+    /** Adds up the sizes of the messages, for which it takes their batches apart. */
+    long bytes() {
+        for (DeliveryBatch batch : batches) {
+            while (batch.remaining() > 0) putBack.add(batch.next());
+        }
+        batches.clear();
+        long bytes = 0;
+        for (Delivered message : putBack) bytes += message.size();
+        return bytes;
+    }
+
     /** Drops the later half of the messages, or the only one. Returns their numbers, so that they can be given back. */
     AckRanges dropHalf() {
         ArrayDeque<long[]> dropped = new ArrayDeque<>();

@@ -78,6 +78,53 @@ public final class Redelivery {
         }
     }
 
+    /**
+     * Gives up what has the key (JMSXGroupID) of a message that the application has seen, and encodes that with new credit: when
+     * a branch takes the seen messages over, the others wait at the broker until it is decided. The credit is revoked first,
+     * because a message that is under way would overtake them. Without keys nothing is asked of the broker.
+     */
+    public void encodeFollowers(Binding.Route route, ByteWriter out) throws JMSException {
+        if (!hasSeenKeys()) return;
+        setSuspended(true);
+        try {
+            List<ConsumerInbox> credited = credited();
+            if (!credited.isEmpty()) Credits.revoke(route.transport(), credited, timeoutMillis);
+            encodeArrivedFollowers(route, out);
+        } finally {
+            setSuspended(false);
+        }
+    }
+
+    private boolean hasSeenKeys() {
+        lock.lock();
+        try {
+            for (ConsumerInbox consumer : consumers) if (mayGetFollowers(consumer)) return true;
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static boolean mayGetFollowers(ConsumerInbox consumer) {
+        return consumer.isTracked() && !consumer.isClosed() && !consumer.keys().isEmpty();
+    }
+
+    private void encodeArrivedFollowers(Binding.Route route, ByteWriter out) {
+        lock.lock();
+        try {
+            if (binding.epoch() != route.epoch()) return;
+            AckGroups back = AckGroups.begin(out, FrameType.RETURN, 0, 0);
+            for (ConsumerInbox consumer : consumers) {
+                if (mayGetFollowers(consumer)) back.add(consumer.id(), consumer.lastSeen(), consumer.dropFollowers());
+            }
+            back.end();
+            gate.endWithholding();
+            for (ConsumerInbox consumer : consumers) Credits.renew(consumer, out);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void setSuspended(boolean suspend) {
         lock.lock();
         try {

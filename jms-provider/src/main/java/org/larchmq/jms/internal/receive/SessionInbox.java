@@ -233,19 +233,6 @@ public final class SessionInbox implements UnitOfWork {
         }
     }
 
-    /**
-     * Gives up what is buffered and has the key (JMSXGroupID) of a message in the unit, and encodes that: when a branch takes
-     * the unit over, it waits at the broker until the branch is decided.
-     */
-    public void encodeFollowers(int epoch, ByteWriter out) {
-        lock.lock();
-        try {
-            if (binding.epoch() == epoch) consumers.giveBackFollowers(out);
-        } finally {
-            lock.unlock();
-        }
-    }
-
     @Override
     public void clearUnit(int epoch) throws JMSException {
         lock.lock();

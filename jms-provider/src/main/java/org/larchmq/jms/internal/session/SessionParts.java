@@ -67,7 +67,7 @@ final class SessionParts {
                         binding, connection.destinations(), producer, connection::nextTransactionId, options)
                 : null;
         transaction = isTransacted ? new Transaction(binding, inbox, messages, producer, options) : null;
-        branchWork = forBranches ? new BranchWork(binding, inbox, messages) : null;
+        branchWork = forBranches ? new BranchWork(binding, inbox, redelivery, messages) : null;
         TransactedSends sends = isTransacted ? transaction : forBranches ? branchWork : TransactedSends.NONE;
         sender = new MessageSender(binding, connection.destinations(), producer, sends, completions, options);
         batches = new BatchSender(sender, sends, () -> ofBatches(connection, producer), options.requestTimeoutMillis());

@@ -5,6 +5,7 @@ import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.jms.internal.receive.Redelivery;
 import org.larchmq.jms.internal.receive.SessionInbox;
 import org.larchmq.jms.internal.send.TransactedSends;
 import org.larchmq.message.ByteWriter;
@@ -33,15 +34,17 @@ public final class BranchWork implements TransactedSends {
 
     private final Binding binding;
     private final SessionInbox inbox;
+    private final Redelivery redelivery;
     private final TransactionMessages messages;
     private final ByteWriter acknowledgements = new ByteWriter(256);
     private final ByteWriter followers = new ByteWriter(64);
     private Association association;
     private volatile boolean working;
 
-    public BranchWork(Binding binding, SessionInbox inbox, TransactionMessages messages) {
+    public BranchWork(Binding binding, SessionInbox inbox, Redelivery redelivery, TransactionMessages messages) {
         this.binding = binding;
         this.inbox = inbox;
+        this.redelivery = redelivery;
         this.messages = messages;
         messages.beforeStaging(() -> {
             if (working) association.tellStart(); // or the broker would not know whose they are
@@ -117,8 +120,7 @@ public final class BranchWork implements TransactedSends {
         messages.unsent().renewTemporaries(route.transport());
         acknowledgements.clear();
         inbox.encodeUnit(route.epoch(), acknowledgements);
-        followers.clear();
-        inbox.encodeFollowers(route.epoch(), followers);
+        collectFollowers(route);
         inbox.setInBranch(false);
         JMSException notStaged = null;
         try {
@@ -128,6 +130,16 @@ public final class BranchWork implements TransactedSends {
         }
         tell(route, notStaged == null ? flags : flags | XaFrames.FAIL);
         return new HandedOver(route.epoch(), notStaged);
+    }
+
+    private void collectFollowers(Binding.Route route) {
+        followers.clear();
+        try {
+            redelivery.encodeFollowers(route, followers);
+        } catch (JMSException e) {
+            route.transport()
+                    .fail(e); // only the end of the connection settles what is under way; the branch ends with it
+        }
     }
 
     private void tell(Binding.Route route, int flags) throws JMSException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,29 @@ class RecallTest {
             assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.RETURN)).isFalse();
             broker.expect(FrameType.CREDIT);
             rollback.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void whatStaysAfterARollbackLeavesTheRestOfTheBytesAsCredit() throws Exception {
+        try (FakeBroker broker = new FakeBroker().start();
+                LarchConnection connection = LarchConnection.open(LarchUri.parse(broker.uri("")))) {
+            Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
+            MessageConsumer consumer = session.createConsumer(session.createQueue("q"));
+            connection.start();
+            ByteBuffer first = broker.expect(FrameType.CREDIT).bytes();
+            int prefetch = first.getInt(first.limit() - 8);
+            int prefetchBytes = first.getInt(first.limit() - 4);
+            broker.deliver(1, 1, 1, Encoded.keyed("a", "seen"));
+            assertThat(consumer.receive(10_000)).isNotNull();
+            byte[] other = Encoded.keyed("b", "stays");
+            broker.deliver(1, 2, 1, Collections.nCopies(prefetch, other).toArray(byte[][]::new));
+
+            session.rollback();
+            broker.expect(FrameType.DRAIN);
+            ByteBuffer renewed = broker.expect(FrameType.CREDIT).bytes();
+            assertThat(renewed.getInt(renewed.limit() - 8)).isZero();
+            assertThat(renewed.getInt(renewed.limit() - 4)).isEqualTo(prefetchBytes - prefetch * other.length);
         }
     }
 
