@@ -150,7 +150,10 @@ final class Space extends Rig {
         windowBeganNanos = now;
         samples++;
         long excess = used - 2 * most - fixed;
-        if (excess > 0) above++;
+        if (excess > 0) {
+            above++;
+            say("above the limit: %,d KiB on disk with %,d KiB unsettled", used >> 10, most >> 10);
+        }
         if (most > 0) highestRatio = Math.max(highestRatio, (double) (used - fixed) / most);
         if (excess <= worstExcess) return;
         worstExcess = excess;
