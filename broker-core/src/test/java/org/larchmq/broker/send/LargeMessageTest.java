@@ -105,7 +105,9 @@ class LargeMessageTest {
         send(1);
         consume(1);
         long kept = broker.shard.log().startOffset();
-        fill(20, 2);
+        fill(10, 2); // with more than a segment that is settled, the message would be moved
+        assertThat(broker.shard.log().endOffset())
+                .isGreaterThan(broker.shard.log().segmentEnd(kept));
         assertThat(broker.shard.log().startOffset()).isEqualTo(kept);
         client.acknowledge(true, replies::add, new long[] {1, 1, 1000});
         broker.run();
