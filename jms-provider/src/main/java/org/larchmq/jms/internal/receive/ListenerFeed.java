@@ -77,6 +77,17 @@ public final class ListenerFeed {
         }
     }
 
+    /** Ends the calling thread's hand-over without acknowledging it, so that a close does not wait for its listener. */
+    public void leave() {
+        lock.lock();
+        try {
+            if (ready.isInListener()) ready.listenerReturned();
+            lock.wake();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Sets whether the dispatch thread, which is not in a listener, is to end although the session goes on. */
     public void setDismissed(boolean isSo) {
         lock.lock();

@@ -79,7 +79,10 @@ final class ListenerDispatcher {
                 handOver(consumer);
             } catch (Throwable e) { // top of the thread
                 interrupted |= Thread.interrupted(); // in the session's own thread it was meant for a listener
-                if (session.isClosed() || session.connection().link().end() != null) break;
+                if (session.isClosed() || session.connection().link().end() != null) {
+                    feed.leave();
+                    break;
+                }
                 if (!isInterruption(e)) failed(e);
             }
         }

@@ -105,6 +105,26 @@ class ClosingTest {
         broker.expect(FrameType.CLOSE_CONSUMER);
     }
 
+    @Test
+    @Timeout(20)
+    void aListenerThatFailedAfterTheLossOfItsConnectionIsNotWaitedFor_6_1_8() throws Exception {
+        MessageConsumer consumer = consumer(open(broker.plainUri("closeTimeout=30s"), Session.AUTO_ACKNOWLEDGE));
+        CountDownLatch inListener = new CountDownLatch(1);
+        CountDownLatch lost = new CountDownLatch(1);
+        connection.setExceptionListener(e -> lost.countDown());
+        consumer.setMessageListener(message -> {
+            inListener.countDown();
+            awaitQuietly(lost);
+            throw new IllegalStateException("its own send has failed");
+        });
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        inListener.await();
+        broker.close();
+        lost.await();
+        connection.close();
+        awaitNoThreads();
+    }
+
     private static void awaitQuietly(CountDownLatch latch) {
         try {
             latch.await();
