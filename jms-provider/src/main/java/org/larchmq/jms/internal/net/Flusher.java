@@ -17,6 +17,10 @@ public final class Flusher {
 
     private static final long SHORTEST_PARK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final int IDLE_LOOKS = 60;
+    /** The time between two writes while frames come in a dense stream. */
+    private static final long GATHER_NANOS = TimeUnit.MICROSECONDS.toNanos(400);
+    /** A stream is dense while its frames follow each other within this time, on average. */
+    private static final long DENSE_NANOS = TimeUnit.MICROSECONDS.toNanos(25);
 
     private final Outbound outbound;
     private final String name;
@@ -26,6 +30,13 @@ public final class Flusher {
     private volatile boolean parked;
     private volatile boolean looking;
     private volatile boolean stopped;
+    private volatile boolean woken;
+    private volatile boolean gathering;
+    /** Calls of {@link #writeSoon}. An estimate: threads count without a lock. */
+    private int asked;
+
+    private int askedBefore;
+    private long askedBeforeNanos;
 
     /** Has something to do at a certain time. */
     @FunctionalInterface
@@ -58,12 +69,32 @@ public final class Flusher {
 
     /** Makes what is pending leave soon. */
     void wake() {
+        woken = true;
         Thread running = thread;
         if (running == null) running = start();
         if (parked && running != null) {
             parked = false;
             LockSupport.unpark(running);
         }
+    }
+
+    /**
+     * Makes frames leave soon that no thread waits for. In a dense stream the thread comes by itself in a moment, because it would
+     * otherwise be woken every few messages, for writes that are small.
+     */
+    void writeSoon() {
+        asked++;
+        if (!gathering) wake();
+    }
+
+    private void judgeStream() {
+        long now = clock.nanoTime();
+        long nanos = now - askedBeforeNanos;
+        if (nanos < GATHER_NANOS) return;
+        int askedNow = asked;
+        gathering = (askedNow - askedBefore) * DENSE_NANOS > nanos; // what comes meanwhile is seen before the park
+        askedBefore = askedNow;
+        askedBeforeNanos = now;
     }
 
     /** Makes the thread look at the watches, since one has something pending. Costs little while it does so already. */
@@ -102,6 +133,8 @@ public final class Flusher {
     private void work() {
         int idle = 0;
         while (!stopped) {
+            woken = false;
+            judgeStream();
             outbound.flush();
             long parkNanos = LOOK_NANOS;
             if (looking) {
@@ -129,11 +162,12 @@ public final class Flusher {
 
     private void park(long nanos) {
         parked = true;
-        if (outbound.hasPending() || stopped) {
+        if (woken || stopped || !gathering && outbound.hasPending()) {
             parked = false;
             return;
         }
-        if (looking) LockSupport.parkNanos(this, nanos);
+        if (gathering) LockSupport.parkNanos(this, Math.min(nanos, GATHER_NANOS));
+        else if (looking) LockSupport.parkNanos(this, nanos);
         else LockSupport.park(this);
         parked = false;
     }

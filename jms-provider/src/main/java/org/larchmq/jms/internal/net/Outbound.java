@@ -328,7 +328,7 @@ public final class Outbound {
 
     /**
      * Makes what is pending leave soon, for frames that no thread waits for: writes them when there are many or when
-     * little is under way, and otherwise wakes the flusher.
+     * little is under way, and otherwise leaves them to the flusher.
      */
     public void flushSoon() {
         boolean self;
@@ -340,7 +340,7 @@ public final class Outbound {
             lock.unlock();
         }
         if (self) flush();
-        else flusher.wake();
+        else flusher.writeSoon();
     }
 
     // What the thread that reads reports.

@@ -80,9 +80,9 @@ public final class CompletionQueue implements PendingSend.Sink {
         private final Message message;
         private boolean completed; // guarded by the queue's lock
         private PendingSend answer = this;
-        private volatile long sentNanos;
+        private long sentNanos; // published by the next
         private volatile boolean underWay;
-        private volatile Runnable whenGivenUp = () -> {};
+        private volatile Runnable whenGivenUp; // null for nothing
 
         CallbackSend(CompletionQueue queue, CompletionListener listener, Message message) {
             super(queue);
@@ -326,7 +326,7 @@ public final class CompletionQueue implements PendingSend.Sink {
                         + " ms (sendTimeout); it may or may not be stored"));
         send.answer = unanswered;
         send.completed = true;
-        send.whenGivenUp.run();
+        if (send.whenGivenUp != null) send.whenGivenUp.run();
     }
 
     private boolean isWorkThere() {

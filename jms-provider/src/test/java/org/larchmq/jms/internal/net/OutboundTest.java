@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.jms.internal.time.Clock;
@@ -84,6 +85,27 @@ class OutboundTest {
         assertThat(written.getInt(0)).as("length of the frame").isEqualTo(written.capacity() - LENGTH_BYTES);
         assertThat(written.get(LENGTH_BYTES)).isEqualTo(FrameType.SEND.code());
         assertThat(written.getInt(FrameType.HEADER_BYTES + SendFrame.COUNT_AT)).isEqualTo(500);
+    }
+
+    @Test
+    void theEndOfADenseStreamLeavesWithoutAnotherSend() throws Exception {
+        Semaphore ends = new Semaphore(0);
+        OutputStream wire = new ByteArrayOutputStream() {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (new String(bytes, offset, length, java.nio.charset.StandardCharsets.US_ASCII).endsWith("9999"))
+                    ends.release();
+            }
+        };
+        Outbound out = new Outbound(wire, e -> {}, LIMITS, "test", Clock.SYSTEM, Threads::mayUseSocket);
+        out.setWindow(1 << 30);
+        for (int stream = 0; stream < 20; stream++) {
+            for (int i = 0; i <= 9_999; i++) send(out, i);
+            assertThat(ends.tryAcquire(30, java.util.concurrent.TimeUnit.SECONDS))
+                    .as("stream " + stream)
+                    .isTrue();
+        }
+        out.fail(new JMSException("the test is over"));
     }
 
     @Test
