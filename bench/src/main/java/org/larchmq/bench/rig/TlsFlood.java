@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.larchmq.bench.support.Jndi;
@@ -23,8 +24,8 @@ final class TlsFlood extends Rig {
     @Option(names = "--turns", defaultValue = "8", description = "attacks of 8 s, each after a rest as long")
     private int turns;
 
-    private final Histogram alone = new Histogram(3);
-    private final Histogram attacked = new Histogram(3);
+    /** The p99 of each attack over that of the rest before it. One stall of the machine would decide a p99 of all turns. */
+    private final List<Double> ratios = new ArrayList<>();
 
     @Override
     void run() throws Exception {
@@ -41,10 +42,8 @@ final class TlsFlood extends Rig {
             attack(clients, tlsPort, certificate);
             for (String trouble : clients.troubles()) failed("an honest client had trouble: %s", trouble);
         }
-        double ratio = (double) attacked.getValueAtPercentile(99) / alone.getValueAtPercentile(99);
-        say(
-                "p99 alone %,d µs, beside the attacks %,d µs: %.2f times",
-                alone.getValueAtPercentile(99), attacked.getValueAtPercentile(99), ratio);
+        double ratio = Watched.median(ratios);
+        say("p99 beside an attack / alone, median of %d pairs: %.2f", ratios.size(), ratio);
         if (ratio >= FACTOR) failed("p99 of the honest clients is %.2f times that alone", ratio);
         broker.stop(STOP_LIMIT);
     }
@@ -54,10 +53,12 @@ final class TlsFlood extends Rig {
         Process attacker = new ProcessBuilder(command).redirectErrorStream(true).start();
         atEnd(attacker::destroyForcibly);
         clients.takeLatencies();
+        double aloneMicros = Double.NaN;
         try (BufferedReader lines = attacker.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Histogram turn = clients.takeLatencies();
-                (line.equals(TlsAttacker.RESTED) ? alone : attacked).add(turn);
+                if (line.equals(TlsAttacker.RESTED)) aloneMicros = turn.getValueAtPercentile(99);
+                else ratios.add(turn.getValueAtPercentile(99) / aloneMicros);
                 say("%s: p99 %,d µs, longest %,d µs", line, turn.getValueAtPercentile(99), turn.getMaxValue());
             }
         }

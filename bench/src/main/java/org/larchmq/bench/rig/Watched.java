@@ -168,7 +168,7 @@ final class Watched extends Rig {
         return sends.getTotalCount() * 1000.0 / (sends.getEndTimeStamp() - sends.getStartTimeStamp());
     }
 
-    private static double median(List<Double> values) {
+    static double median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }
