@@ -43,6 +43,8 @@ final class TlsAttacker implements Callable<Integer> {
     @Parameters(index = "2")
     private int turns;
 
+    private long allUpdates;
+
     @Override
     public Integer call() throws IOException, GeneralSecurityException, InterruptedException {
         PrintWriter out = new PrintWriter(spec.commandLine().getOut(), true);
@@ -52,6 +54,7 @@ final class TlsAttacker implements Callable<Integer> {
             out.println(RESTED);
             out.println(attack(tls));
         }
+        if (allUpdates == 0) throw new IOException("no key update was sent, because every handshake has failed");
         return 0;
     }
 
@@ -70,6 +73,7 @@ final class TlsAttacker implements Callable<Integer> {
             long updates = 0;
             int connections = 0;
             for (; System.nanoTime() - endNanos < 0; connections++) updates += updateKeys(tls, endNanos);
+            allUpdates += updates;
             return HALF_OPEN + " half-open handshakes, " + updates + " key updates over " + connections
                     + " connections";
         } finally {

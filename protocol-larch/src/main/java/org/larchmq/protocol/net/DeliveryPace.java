@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
  * Lets the deliveries of a dense stream to one connection leave together. A write and the wake-up of its reader cost more than
  * everything else that is done for a small message, and with several consumers they are paid several times for each turn of the
  * loop (decision 26). Deliveries are held only while that does not stop the stream: a client whose next message depends on the
- * last one gets each at once. One for each connection, on the shard's loop.
+ * last one is held about once in 100 ms, to find that out. One for each connection, on the shard's loop.
  */
 public final class DeliveryPace {
-    /** The longest time that a delivery is held. Deliveries that follow each other within it are a dense stream. */
+    /** Held deliveries are due after this time; a busy loop sends them later. Deliveries within it are a dense stream. */
     public static final long HOLD_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
     /** So many bytes are worth a write of their own. */
     static final int WORTHWHILE_BYTES = 32 << 10;
