@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * everything else. Shard thread only.
  *
  * <p>It goes round and round, always at the oldest segment. While the settled part of the log is larger than a segment and a
- * seventh of the unsettled part, a byte is moved for each that others write. When it is larger than a segment and the whole
- * unsettled part, it does not wait for others: a round then moves no more than it frees. So the log has at most twice the
- * unsettled bytes and a few segments, and what is written to the disk is at most doubled by this.
+ * seventh of the unsettled part, a byte is moved for each that others write. When it is larger than a segment and three
+ * quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for three that it frees.
+ * So the log has at most twice the unsettled bytes and a few segments, with a margin for the time that moving takes.
  */
 public final class Relocation {
     private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -119,7 +119,7 @@ public final class Relocation {
         }
         SpaceCount count = new SpaceCount(state, log.segmentEnd(from), 0);
         count(count, () -> {
-            pace.counted(count, from);
+            pace.counted(count.unsettledBytes(), count.bytesBefore(), from);
             then.run();
         });
     }

@@ -1,7 +1,6 @@
 package org.larchmq.broker.upkeep;
 
 import java.util.function.LongSupplier;
-import org.larchmq.broker.state.SpaceCount;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.log.CommitLogSettings;
 
@@ -12,8 +11,10 @@ import org.larchmq.store.log.CommitLogSettings;
 final class RelocationPace {
     /** Settled bytes that are not worth a copy, in segments. */
     private static final int LEFT_ALONE_SEGMENTS = 1;
-    /** What may be settled beside as much as is unsettled, in segments, before it gets urgent. */
+    /** What may be settled before it gets urgent, in segments, beside {@link #URGENT_SHARE}. */
     private static final int MOST_SEGMENTS = 1;
+    /** What may be settled for each unsettled byte. Below 1, so that a log whose cleaning lags stays below twice the unsettled. */
+    private static final double URGENT_SHARE = 0.75;
     /** What others have written and nothing was moved for counts up to so much, in segments. */
     private static final int CREDIT_SEGMENTS = 4;
     /** The count of what is unsettled holds while the log grows by less than this part of it. */
@@ -97,16 +98,19 @@ final class RelocationPace {
         return log.acceptsMessages() || !isOld && from == countedFrom;
     }
 
-    /** Takes over a count that is finished; what it says of the beginning is of the segment at {@code from}. */
-    void counted(SpaceCount count, long from) {
-        unsettledBytes = count.unsettledBytes();
-        oldestUnsettledBytes = count.bytesBefore();
+    /** Takes over a count of what is unsettled: in the whole log, and in the segment at {@code from}. */
+    void counted(long allBytes, long oldestBytes, long from) {
+        unsettledBytes = allBytes;
+        oldestUnsettledBytes = oldestBytes;
         countedAtEnd = log.endOffset();
         countedAtMillis = clockMillis.getAsLong();
         countedFrom = from;
     }
 
-    /** Whether the segment at {@code from} should be emptied now, after so many bytes were moved in this run. */
+    /**
+     * Whether the segment at {@code from} should be emptied now, after so many bytes were moved in this run. Forgets what others
+     * have written while there was nothing to gain.
+     */
     boolean isWorthIt(long from, long movedInRun) {
         long settled = size(from) - unsettledBytes;
         if (!log.acceptsMessages()) {
@@ -116,9 +120,11 @@ final class RelocationPace {
                     && oldestUnsettledBytes <= settings.reservedBytes() / PART_OF_RESERVE;
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
-        if (settled > unsettledBytes + segments(MOST_SEGMENTS)) return true;
+        if (settled > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS)) return true;
         // a backlog that has grown since it was counted looks settled by so much, and copying it would free nothing
         long perhapsUnsettled = unsettledBytes / (COUNT_AGAIN_PART - 1);
-        return settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled && credit > 0;
+        if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1);
+        credit = Math.min(credit, 0); // the bytes that built a backlog must not pay for copying it while it is drained
+        return false;
     }
 }

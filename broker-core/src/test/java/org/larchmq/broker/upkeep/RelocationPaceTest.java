@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
-import org.larchmq.broker.state.SpaceCount;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
@@ -29,9 +28,14 @@ class RelocationPaceTest {
     }
 
     private void countNow() {
-        SpaceCount count = new SpaceCount(store.state(), segment, 0);
-        while (!count.step(1000)) {}
-        pace.counted(count, 0);
+        pace.counted(0, 0, 0);
+    }
+
+    /** Returns whether the oldest segment is to be moved when so many segments are unsettled. */
+    private boolean isWorthItWith(double unsettledSegments) {
+        pace.noteGrowth();
+        pace.counted((long) (unsettledSegments * segment), segment, 0);
+        return pace.isWorthIt(0, 0);
     }
 
     @Test
@@ -107,6 +111,24 @@ class RelocationPaceTest {
         countNow();
         pace.noteGrowth();
         assertThat(pace.isWorthIt(0, 0)).isFalse();
+    }
+
+    @Test
+    void theBytesThatBuiltABacklogAllowNoCopiesWhileItIsDrained() {
+        grow(10);
+        assertThat(isWorthItWith(10)).isFalse();
+        grow(0.5);
+        assertThat(isWorthItWith(7)).as("consumers settle, and little is written").isFalse();
+        grow(0.6);
+        assertThat(isWorthItWith(7)).as("others have written a segment").isTrue();
+    }
+
+    @Test
+    void movingIsUrgentWellBeforeTheLogHasTwiceWhatIsUnsettled() {
+        grow(16);
+        assertThat(isWorthItWith(16)).isFalse();
+        assertThat(isWorthItWith(9)).isFalse();
+        assertThat(isWorthItWith(8)).isTrue();
     }
 
     @Test
