@@ -24,6 +24,16 @@ public final class ByteWriter {
         bytes = new byte[Math.max(16, initialBytes)];
     }
 
+    private ByteWriter(byte[] written) {
+        bytes = written;
+        size = written.length;
+    }
+
+    /** Returns a writer that holds a copy of the bytes, and has no room to spare until more is written. */
+    public static ByteWriter copyOf(byte[] source) {
+        return new ByteWriter(source.clone());
+    }
+
     /** The number of bytes written so far. */
     public int size() {
         return size;

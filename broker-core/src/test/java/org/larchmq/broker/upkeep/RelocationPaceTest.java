@@ -118,7 +118,9 @@ class RelocationPaceTest {
         grow(10);
         assertThat(isWorthItWith(10)).isFalse();
         grow(0.5);
-        assertThat(isWorthItWith(7)).as("consumers settle, and little is written").isFalse();
+        assertThat(isWorthItWith(7))
+                .as("consumers settle, and little is written")
+                .isFalse();
         grow(0.6);
         assertThat(isWorthItWith(7)).as("others have written a segment").isTrue();
     }

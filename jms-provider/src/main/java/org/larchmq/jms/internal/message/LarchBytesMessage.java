@@ -18,14 +18,12 @@ import org.larchmq.message.MessageLayout;
 public final class LarchBytesMessage extends LarchMessage implements BytesMessage {
     private static final int INITIAL_BYTES = 256;
 
-    private ByteWriter written;
-    private ByteReader input;
+    private ByteWriter written; // null until something is written, and while the body is read
+    private ByteReader input; // null while the body is written
     private int bodyStart;
     private int bodyEnd;
 
-    public LarchBytesMessage() {
-        written = new ByteWriter(INITIAL_BYTES);
-    }
+    public LarchBytesMessage() {}
 
     LarchBytesMessage(Received received) {
         super(received);
@@ -38,10 +36,8 @@ public final class LarchBytesMessage extends LarchMessage implements BytesMessag
 
     @Override
     void writeBody(ByteWriter out) {
-        if (written != null) {
-            out.putBytes(written.array(), 0, written.size());
-            return;
-        }
+        if (written != null) out.putBytes(written.array(), 0, written.size());
+        if (input == null) return;
         ByteBuffer body = input.buffer();
         out.putBytes(body.array(), body.arrayOffset() + bodyStart, bodyEnd - bodyStart);
     }
@@ -56,15 +52,15 @@ public final class LarchBytesMessage extends LarchMessage implements BytesMessag
     @Override
     void forgetBody() {
         input = null;
-        written = new ByteWriter(INITIAL_BYTES);
+        written = null;
     }
 
     @Override
     public void reset() throws JMSException {
         decodeBody();
         makeBodyReadOnly();
-        if (written != null) {
-            ByteBuffer bytes = ByteBuffer.wrap(written.toByteArray());
+        if (input == null) {
+            ByteBuffer bytes = ByteBuffer.wrap(written == null ? emptyBody() : written.toByteArray());
             readBody(new ByteReader(bytes));
             written = null;
         }
@@ -120,6 +116,7 @@ public final class LarchBytesMessage extends LarchMessage implements BytesMessag
 
     private ByteWriter write() throws JMSException {
         checkBodyWriteable();
+        if (written == null) written = new ByteWriter(INITIAL_BYTES);
         return written;
     }
 
@@ -257,12 +254,14 @@ public final class LarchBytesMessage extends LarchMessage implements BytesMessag
         } catch (IOException e) {
             throw new AssertionError("memory does not fail", e);
         }
-        written.putBytes(bytes.toByteArray());
+        writeBytes(bytes.toByteArray());
     }
 
     @Override
     public void writeBytes(byte[] value) throws JMSException {
-        write().putBytes(value);
+        checkBodyWriteable();
+        if (written == null) written = ByteWriter.copyOf(value); // most bodies are written at once
+        else written.putBytes(value);
     }
 
     @Override

@@ -18,6 +18,8 @@ final class FrameReader {
     private static final int BUFFER_BYTES = 128 * 1024;
     private static final int OWN_ARRAY_BYTES = 32 * 1024;
     private static final int LENGTH_BYTES = 4;
+    /** What is read ahead after a large frame. The next is mostly large too, and what is read ahead of it is copied twice. */
+    private static final int AFTER_LARGE_BYTES = 4 * 1024;
 
     private final InputStream in;
     private final byte[] bytes = new byte[BUFFER_BYTES];
@@ -45,7 +47,7 @@ final class FrameReader {
 
     /** Waits for the next frame; its {@link #body} is valid until the next call. */
     FrameType next() throws IOException {
-        fill(LENGTH_BYTES);
+        fill(LENGTH_BYTES, bodyIsOwn ? AFTER_LARGE_BYTES : BUFFER_BYTES);
         int length = buffer.getInt(from);
         if (length < 1 || length > maxFrameBytes) {
             throw new ProtocolException(
@@ -56,7 +58,7 @@ final class FrameReader {
     }
 
     private FrameType small(int length) throws IOException {
-        fill(length);
+        fill(length, BUFFER_BYTES);
         FrameType type = FrameType.of(buffer.get(from));
         body.reset(buffer, from + 1, from + length);
         bodyIsOwn = false;
@@ -92,8 +94,8 @@ final class FrameReader {
         return Arrays.copyOf(bytes, to);
     }
 
-    /** Reads until at least {@code needed} bytes are in the buffer. */
-    private void fill(int needed) throws IOException {
+    /** Reads until at least {@code needed} bytes are in the buffer, at most {@code atOnce} with each read. */
+    private void fill(int needed, int atOnce) throws IOException {
         if (to - from >= needed) return;
         if (from == to) {
             from = 0;
@@ -103,7 +105,7 @@ final class FrameReader {
             to -= from;
             from = 0;
         }
-        while (to - from < needed) to += read(bytes, to, bytes.length - to);
+        while (to - from < needed) to += read(bytes, to, Math.min(atOnce, bytes.length - to));
     }
 
     private int read(byte[] target, int offset, int length) throws IOException {

@@ -26,6 +26,8 @@ import org.larchmq.wire.FrameType;
  */
 public final class Acknowledger implements Flusher.Watch {
     private static final long SHORT_DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(400);
+    /** So many messages within the short delay show a quick application: then the clock is read once for that many. */
+    private static final int QUICK_MESSAGES = 8;
 
     private final Binding binding;
     private final InboxLock lock;
@@ -188,7 +190,9 @@ public final class Acknowledger implements Flusher.Watch {
         if (collected == 0) return false;
         if (collected >= pace.maxCollected()) return true;
         if (!pace.isConfirmed()) return false;
-        return nothingLeft || clock.nanoTime() - firstCollectedNanos > SHORT_DELAY_NANOS;
+        if (nothingLeft) return true;
+        if (collected > QUICK_MESSAGES && collected % QUICK_MESSAGES != 0) return false;
+        return clock.nanoTime() - firstCollectedNanos > SHORT_DELAY_NANOS;
     }
 
     /** Whether a thread that is about to wait must flush first. */
