@@ -316,6 +316,29 @@ class FailoverTest {
         assertThat(drain(connection.createSession().createConsumer(queue))).containsExactly("one", "two");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 12})
+    void aTransactionThatOutgrowsTheClientDuringAnOutageWaitsForTheConnection(int messages) throws Exception {
+        Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
+        Queue queue = session.createQueue("q");
+        MessageProducer producer = session.createProducer(queue);
+        producer.send(session.createTextMessage("first"));
+        wire.refuse();
+        wire.cut();
+        wire.awaitRefused();
+        CompletableFuture<Thread> sender = new CompletableFuture<>();
+        var sending = async(() -> {
+            sender.complete(Thread.currentThread());
+            for (int i = 0; i < messages; i++)
+                producer.send(session.createTextMessage("x".repeat(1_200_000 / messages)));
+            session.commit();
+        });
+        while (sender.get().getState() != Thread.State.TIMED_WAITING && !sending.isDone()) Thread.onSpinWait();
+        wire.heal();
+        await(sending);
+        assertThat(drain(directConsumer(queue))).hasSize(1 + messages);
+    }
+
     // Batches.
 
     private static List<TextMessage> batch(Session session, int size) throws JMSException {

@@ -27,7 +27,7 @@ public final class ApplicationFailures {
                 log.warn(what, thrown);
                 return;
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             // what an application throws may fail when it is asked what it is
         }
         log.warn("{}: {}", what, LINE_END.matcher(describe(thrown)).replaceAll(" "));
@@ -39,12 +39,12 @@ public final class ApplicationFailures {
         return places.size() < MOST_PLACES && places.add(place);
     }
 
-    /** Says what was thrown, whatever its own description does. */
-    public static String describe(Throwable thrown) {
+    /** Describes an object of an application, such as what it has thrown, whatever its own description does. */
+    public static String describe(Object foreign) {
         try {
-            return String.valueOf(thrown.toString());
-        } catch (RuntimeException e) {
-            return thrown.getClass().getName();
+            return String.valueOf(foreign.toString());
+        } catch (Throwable e) {
+            return foreign.getClass().getName();
         }
     }
 }

@@ -126,6 +126,7 @@ public final class HalfListeners {
 
     private void answer(String group, HalfFrames.Half half, Listener listener, ByteReader in) {
         Knowledge answer = ask(group, half, listener, in);
+        Thread.interrupted(); // it was meant for this question, and would fail the next ones
         try {
             halves.decide(group, half, answer, true);
         } catch (JMSException | RuntimeException e) {

@@ -32,6 +32,7 @@ public final class Credits {
 
     /** Grants a consumer its credit, if the connection is started and the consumer has none. */
     public void grantIfRunning(ConsumerInbox consumer) throws JMSException {
+        if (consumer.isLent()) return; // its credit is counted where the messages came from
         ByteWriter frame = new ByteWriter(32);
         Transport on;
         lock.lock();

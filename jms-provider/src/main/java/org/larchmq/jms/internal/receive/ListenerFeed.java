@@ -39,7 +39,8 @@ public final class ListenerFeed {
      * Ends the previous hand-over and waits for the next message.
      *
      * @param finished the consumer whose listener has returned; null for the first call
-     * @param waits    whether to wait when there is no message
+     * @param waits    whether to wait when there is no message; false for a thread of an application, which never reads from
+     *                 the broker, because its interrupt could close the socket
      * @return the consumer, with the message as its current one, or with a refusal if the message cannot be read here;
      *     null when the session has ended, or when there is no message and the caller does not wait or was dismissed
      */
@@ -63,7 +64,7 @@ public final class ListenerFeed {
                     if (next != null) break;
                     if (acknowledger.hasPending()) flush = true;
                     else if (!waits && ready.isEmpty()) return null;
-                    else if (binding.isAttached() && lock.tryToRead()) reads = true;
+                    else if (waits && isConnected() && lock.tryToRead()) reads = true;
                     else lock.await(Long.MAX_VALUE);
                 }
                 turn = binding.transport().readTurn();
@@ -75,6 +76,11 @@ public final class ListenerFeed {
             if (next != null) return next;
             if (reads) turn.readUntil(this::hasWork);
         }
+    }
+
+    /** A session stays attached to a transport that is lost while the connection is being restored on it. */
+    private boolean isConnected() {
+        return binding.isAttached() && binding.transport().end() == null;
     }
 
     /** Ends the calling thread's hand-over without acknowledging it, so that a close does not wait for its listener. */

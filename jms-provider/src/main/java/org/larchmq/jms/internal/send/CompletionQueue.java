@@ -12,6 +12,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.larchmq.jms.error.ClientError;
+import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.PendingSend;
 import org.larchmq.jms.internal.net.Threads;
@@ -28,6 +29,7 @@ public final class CompletionQueue implements PendingSend.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(CompletionQueue.class);
     private static final int MAX_OPEN = 100_000;
 
+    private final ApplicationFailures failures = new ApplicationFailures(LOG);
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Condition fewer = lock.newCondition();
@@ -102,13 +104,14 @@ public final class CompletionQueue implements PendingSend.Sink {
             whenGivenUp = forget;
         }
 
-        private void call() {
+        private void call(ApplicationFailures failures) {
             try {
                 if (answer.failure() == null) listener.onCompletion(message);
                 else listener.onException(message, answer.failure());
             } catch (Throwable e) { // whatever an application, or its language, throws
-                LOG.warn("A completion listener failed for {}", message, e);
+                failures.warn("A completion listener failed for " + ApplicationFailures.describe(message), e);
             }
+            Thread.interrupted(); // it was meant for this call, and would fail the next ones
         }
     }
 
@@ -234,7 +237,7 @@ public final class CompletionQueue implements PendingSend.Sink {
 
     private void call(CallbackSend send) {
         if (send.answer.failure() instanceof InvalidDestinationException) destinationGone.run();
-        send.call();
+        send.call(failures);
     }
 
     private void run() {

@@ -263,6 +263,8 @@ public final class MessageSender {
      * answer.
      */
     public void restore() throws JMSException {
+        // a transaction has nothing to send again, and may hold the lock while it waits for the connection
+        if (transaction != TransactedSends.NONE) return;
         tracked.restore();
     }
 

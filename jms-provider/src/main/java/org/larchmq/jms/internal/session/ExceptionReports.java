@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.session;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
 import java.util.ArrayDeque;
+import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.net.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,7 @@ final class ExceptionReports {
     private static final Logger LOG = LoggerFactory.getLogger(ExceptionReports.class);
     private static final int MAX_WAITING = 1000;
 
+    private final ApplicationFailures failures = new ApplicationFailures(LOG);
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private volatile ExceptionListener listener;
     private boolean running;
@@ -67,11 +69,12 @@ final class ExceptionReports {
         return next;
     }
 
-    private static void call(ExceptionListener listener, JMSException why) {
+    private void call(ExceptionListener listener, JMSException why) {
         try {
             listener.onException(why);
         } catch (Throwable e) { // anything that an application throws
-            LOG.warn("The ExceptionListener failed when it was told: {}", why.getMessage(), e);
+            failures.warn("The ExceptionListener failed when it was told: " + why.getMessage(), e);
         }
+        Thread.interrupted(); // it was meant for this call, and would fail the next ones
     }
 }

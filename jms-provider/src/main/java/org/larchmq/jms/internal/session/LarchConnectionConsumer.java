@@ -6,6 +6,7 @@ import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Threads;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
@@ -138,7 +139,8 @@ final class LarchConnectionConsumer implements LendingConsumer {
     private void failed(Exception e) {
         JMSException why = e instanceof JMSException known
                 ? known
-                : JmsErrors.withCause(JmsErrors.illegalState("the ServerSessionPool failed: " + e), e);
+                : JmsErrors.withCause(
+                        JmsErrors.illegalState("the ServerSessionPool failed: " + ApplicationFailures.describe(e)), e);
         try {
             session.connection().tellExceptionListener(why);
             session.parts().redelivery().returnAll();

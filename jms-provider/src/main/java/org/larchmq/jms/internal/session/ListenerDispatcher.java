@@ -77,6 +77,7 @@ final class ListenerDispatcher {
                 finished = consumer;
                 if (consumer == null) break;
                 handOver(consumer);
+                interrupted |= Thread.interrupted(); // it was meant for this message, and would fail the next ones
             } catch (Throwable e) { // top of the thread
                 interrupted |= Thread.interrupted(); // in the session's own thread it was meant for a listener
                 if (session.isClosed() || session.connection().link().end() != null) {

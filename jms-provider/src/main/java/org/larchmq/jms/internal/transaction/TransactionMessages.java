@@ -132,8 +132,15 @@ public final class TransactionMessages {
         on.outbound().flushSoon();
     }
 
+    /** After a failure some of the messages may be staged and others not, so that the transaction must not be committed. */
     private void stage() throws JMSException {
         if (unsent.isEmpty()) return;
+        refused = true;
+        stageUnsent();
+        refused = false;
+    }
+
+    private void stageUnsent() throws JMSException {
         Binding.Route route = binding.usable();
         if (isStagedElsewhere(route)) return; // commit() says that the transaction is lost
         Transport on = route.transport();

@@ -355,4 +355,22 @@ class ClosingTest {
         closer.join();
         assertThat(broker.count(FrameType.HALF_DECIDE)).isZero();
     }
+
+    @Test
+    void aListenersThreadRestsWhenTheConnectionIsLostAgainWhileItIsRestored() throws Exception {
+        Session session = open(broker.failoverUri("connectTimeout=60min"), Session.AUTO_ACKNOWLEDGE);
+        CompletableFuture<Thread> listening = new CompletableFuture<>();
+        consumer(session).setMessageListener(message -> listening.complete(Thread.currentThread()));
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        broker.expect(FrameType.ACK);
+        broker.leavesUnanswered(FrameType.CREATE_CONSUMER).dropConnection();
+        broker.expect(FrameType.CREATE_CONSUMER);
+        broker.welcomesNobody();
+        broker.dropConnection();
+        broker.expect(FrameType.HELLO);
+
+        while (listening.get().getState() != Thread.State.WAITING)
+            assertThat(Thread.interrupted()).isFalse();
+    }
 }

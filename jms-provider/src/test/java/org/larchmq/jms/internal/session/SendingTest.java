@@ -340,6 +340,23 @@ class SendingTest {
     }
 
     @Test
+    void aTransactionIsNotCommittedAfterItsStagingFailedHalfWay() throws Exception {
+        broker.sendWindow(250_000);
+        Session session = session("&sendTimeout=300ms", Session.SESSION_TRANSACTED);
+        MessageProducer producer = session.createProducer(session.createQueue("q"));
+        Message message = session.createTextMessage("x".repeat(100_000));
+        for (int i = 0; i < 10; i++) producer.send(message);
+        assertThatThrownBy(() -> producer.send(message)).isInstanceOf(ResourceAllocationException.class);
+        broker.confirm(1, 2);
+
+        assertThatThrownBy(() -> producer.send(message)).hasMessageContaining("can only be rolled back");
+        assertThatThrownBy(session::commit).hasMessageContaining("rolled back");
+        session.rollback();
+        broker.expect(FrameType.ROLLBACK);
+        assertThat(broker.count(FrameType.COMMIT)).isZero();
+    }
+
+    @Test
     void aLargeTransactionIsStagedAndItsReceiptsAwaited() throws Exception {
         broker.sendWindow(8 << 20).confirmsSends();
         Session session = session("", Session.SESSION_TRANSACTED);

@@ -270,4 +270,81 @@ class ThrowingApplicationTest {
 
         assertThat(told.poll(10, TimeUnit.SECONDS)).hasMessageContaining("deleted");
     }
+
+    /** Notes whether the thread comes interrupted, and leaves it so. */
+    private void interrupts() {
+        handed.add(Thread.currentThread().isInterrupted() ? "interrupted" : "calm");
+        Thread.currentThread().interrupt();
+    }
+
+    private void assertTwoCalmCalls() throws InterruptedException {
+        assertThat(handed.poll(10, TimeUnit.SECONDS)).isEqualTo("calm");
+        assertThat(handed.poll(10, TimeUnit.SECONDS)).isEqualTo("calm");
+    }
+
+    @Test
+    void anInterruptOfOneListenerCallDoesNotReachTheNext() throws Exception {
+        listen(session(Session.AUTO_ACKNOWLEDGE), message -> interrupts());
+        broker.deliver(1, 1, 1, Encoded.texts(2));
+        assertTwoCalmCalls();
+    }
+
+    @Test
+    void anInterruptOfOneCompletionDoesNotReachTheNext() throws Exception {
+        Session session = session(Session.AUTO_ACKNOWLEDGE);
+        MessageProducer producer = session.createProducer(session.createQueue("q"));
+        CompletionListener listener = new CompletionListener() {
+            @Override
+            public void onCompletion(Message message) {
+                interrupts();
+            }
+
+            @Override
+            public void onException(Message message, Exception exception) {}
+        };
+        producer.send(session.createMessage(), listener);
+        broker.expect(FrameType.SEND);
+        producer.send(session.createMessage(), listener);
+        broker.expect(FrameType.SEND);
+        broker.confirm(1, 2);
+        assertTwoCalmCalls();
+    }
+
+    @Test
+    void anInterruptOfOneExceptionReportDoesNotReachTheNext() throws Exception {
+        ExceptionReports reports = new ExceptionReports();
+        reports.setListener(why -> {
+            if (why.getMessage().equals("first")) reports.tell(new JMSException("second"), "exceptions");
+            interrupts();
+        });
+        reports.tell(new JMSException("first"), "exceptions");
+        assertTwoCalmCalls();
+    }
+
+    @Test
+    void aSessionThatWasLentMessagesGrantsNoCreditAtTheNextStart_11_2() throws Exception {
+        Session target = session(Session.AUTO_ACKNOWLEDGE);
+        target.setMessageListener(message -> handed.add(text(message)));
+        ServerSession server = new ServerSession() {
+            @Override
+            public Session getSession() {
+                return target;
+            }
+
+            @Override
+            public void start() {
+                target.run();
+            }
+        };
+        connection.createConnectionConsumer(target.createQueue("q"), null, () -> server, 1);
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        broker.expect(FrameType.ACK);
+        connection.start();
+        connection.createSession().createProducer(target.createQueue("later"));
+
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.OPEN_DESTINATION))
+                .isFalse();
+    }
 }
