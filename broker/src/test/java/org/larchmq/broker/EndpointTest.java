@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +23,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.PingFrames;
@@ -316,5 +320,47 @@ class EndpointTest {
         out.putLong(sequence).putLong(0).putInt(1).putInt(handle).putInt(message.size());
         out.putBytes(message.array(), 0, message.size());
         FrameType.end(out, mark);
+    }
+
+    @Test
+    void whatAClientHeldAtAnOrderlyStopIsFlaggedHoweverLateItsConnectionCloses_3_4_7() throws Exception {
+        CompletableFuture<EventExecutor> shardLoop = new CompletableFuture<>();
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        broker.loop().execute(() -> shardLoop.complete(ThreadExecutorMap.currentExecutor()));
+        try (RawClient one = RawClient.loggedIn(broker.port()); // one on each loop
+                RawClient two = RawClient.loggedIn(broker.port())) {
+            holdOne(one, "one");
+            holdOne(two, "two");
+            for (EventExecutor loop : shardLoop.get().parent()) {
+                if (loop != shardLoop.get()) loop.execute(stopped::join);
+            }
+            assertThat(broker.stop()).isTrue();
+        } finally {
+            stopped.complete(null);
+        }
+        broker = Broker.start(settings);
+        for (String queue : List.of("one", "two")) {
+            try (RawClient client = RawClient.loggedIn(broker.port())) {
+                assertThat(flagsOfFirst(client, queue)).as(queue).isEqualTo(DeliverFrame.REDELIVERED);
+            }
+        }
+    }
+
+    private static void holdOne(RawClient client, String queue) throws IOException {
+        client.send(out -> new Frames.OpenDestination(1, DestinationKind.QUEUE, queue).encode(out));
+        int handle =
+                (int) Frames.Reply.decode(client.read(FrameType.REPLY).body()).value();
+        client.send(out -> send(out, handle, 1, "hello"));
+        client.read(FrameType.RECEIPT);
+        assertThat(flagsOfFirst(client, queue)).isZero();
+    }
+
+    private static int flagsOfFirst(RawClient client, String queue) throws IOException {
+        client.send(out ->
+                new Frames.CreateConsumer(2, 1, DestinationKind.QUEUE, queue, "", 0, "", 1, 1 << 20).encode(out));
+        client.read(FrameType.REPLY);
+        var body = client.read(FrameType.DELIVER).body();
+        body.skip(16);
+        return body.getUnsignedByte();
     }
 }

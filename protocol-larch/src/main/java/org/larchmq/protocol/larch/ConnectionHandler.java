@@ -347,7 +347,7 @@ final class ConnectionHandler extends LastHandler {
 
     ConnectionLink newLink(BrokerDoor door) {
         Runnable drained = () -> endpoint.afterOthersOnShard(shardSide::drained);
-        var told = new ConnectionLink.Told(door::touched, shardSide::writable, drained);
+        var told = new ConnectionLink.Told(door::touched, shardSide::writableAgain, drained);
         return new ConnectionLink(context.channel(), endpoint.memory(), door.bodies(), endpoint.paces(), told);
     }
 

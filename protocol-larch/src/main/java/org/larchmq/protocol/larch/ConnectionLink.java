@@ -43,6 +43,7 @@ final class ConnectionLink implements SessionOutput {
     private volatile long takenBytes;
     private final Runnable drained;
     private volatile boolean isBackedUp;
+    private volatile boolean lacksMemory;
     private volatile int holds;
     private volatile boolean isPaused;
     private int refusals;
@@ -67,7 +68,7 @@ final class ConnectionLink implements SessionOutput {
 
     /**
      * @param touched   told when there is something to flush
-     * @param freeAgain told when a large message has left, so that others may
+     * @param freeAgain told, on any thread, when a large message has left or memory is there again, so that more may
      * @param drained   told, on any thread, when {@link #isBackedUp} may be over
      */
     record Told(Consumer<SessionOutput> touched, Runnable freeAgain, Runnable drained) {}
@@ -95,10 +96,13 @@ final class ConnectionLink implements SessionOutput {
 
     @Override
     public boolean isWritable() {
-        return large == null
-                && out.size() < MAX_COLLECTED_BYTES
-                && channel.isWritable()
-                && memory.permits(out.size() + unwrittenBytes.get());
+        return large == null && out.size() < MAX_COLLECTED_BYTES && channel.isWritable() && hasMemory();
+    }
+
+    private boolean hasMemory() {
+        if (memory.permits(out.size() + unwrittenBytes.get())) return true;
+        lacksMemory = true; // the channel stays writable, so that only the end of the write can tell
+        return memory.permits(out.size() + unwrittenBytes.get()); // it may have ended just now
     }
 
     @Override
@@ -146,6 +150,10 @@ final class ConnectionLink implements SessionOutput {
         if (unwrittenBytes.addAndGet(-bytes) < MAX_WAITING_BYTES / 2 && isBackedUp) {
             isBackedUp = false;
             drained.run();
+        }
+        if (lacksMemory && unwrittenBytes.get() == 0) {
+            lacksMemory = false;
+            freeAgain.run();
         }
     }
 

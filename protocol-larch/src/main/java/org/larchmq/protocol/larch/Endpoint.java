@@ -113,11 +113,16 @@ public final class Endpoint implements AutoCloseable {
         return listeners.get(0).port();
     }
 
-    /** Stops listening and closes every connection; returns when they are closed or after a bounded wait. */
+    /**
+     * Stops listening and has every connection closed. Their sessions end before any task that the shard's loop gets afterwards,
+     * so that a stop knows what they held, however long the closing takes.
+     */
     @Override
     public void close() {
         for (Listener listener : listeners) listener.close();
-        for (ConnectionHandler connection : connections) connection.close();
+        List<ConnectionHandler> all = List.copyOf(connections);
+        for (ConnectionHandler connection : all) connection.close();
+        onShard(() -> all.forEach(connection -> connection.shardSide().stop()));
     }
 
     /**

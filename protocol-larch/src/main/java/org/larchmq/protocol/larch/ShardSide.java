@@ -61,10 +61,16 @@ final class ShardSide {
     /** The broker serves clients no more: whatever else arrives is not taken, and what was not sent is not. */
     void abandon(Serving now) {
         if (session == null) return; // it has not been let in
+        stop();
+        connection.sendOn(now);
+    }
+
+    /** Ends the session, if there is one, and drops what was not sent to its client or not taken from it. */
+    void stop() {
+        if (session == null) return;
         broken = true;
         endSession();
         link.abandon();
-        connection.sendOn(now);
     }
 
     /** Has the client know that the cluster is another one now. */
@@ -82,7 +88,7 @@ final class ShardSide {
         if (session != null) endpoint.onShard(this::writable);
     }
 
-    void writable() {
+    private void writable() {
         session.broker().writable();
     }
 

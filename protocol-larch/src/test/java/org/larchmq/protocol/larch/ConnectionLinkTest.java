@@ -391,4 +391,14 @@ class ConnectionLinkTest {
         link.flush();
         assertThat(link.collectedBytes()).isZero();
     }
+
+    @Test
+    void aClientThatReadsGetsMoreWhileOthersHaveFilledTheOutput() {
+        memory.waiting(1 << 30);
+        link.deliver(1, 1, 1, message(0, 10), null);
+        assertThat(link.isWritable()).isFalse();
+        link.flush();
+        memory.waiting(-(1 << 30));
+        assertThat(freeAgain).isEqualTo(1);
+    }
 }
