@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
@@ -47,6 +48,7 @@ public final class Relocation {
     private static final int ROWS_PER_DELAYED_LOOK = 256;
 
     private static final long AGAIN_WHEN_FULL_MILLIS = 5_000;
+    private static final long SOONEST_LOOK_MILLIS = 1_000;
 
     private final CommitLog log;
     private final ShardState state;
@@ -64,6 +66,7 @@ public final class Relocation {
     private final Deque<StagedPlace> staged = new ArrayDeque<>();
     private int looksLeft;
     private boolean running;
+    private boolean isLookPlanned;
     /** Where the oldest segment begins that was not emptied in this run, and ends. */
     private long from;
 
@@ -87,7 +90,7 @@ public final class Relocation {
         this.loop = shard.loop();
         this.cycle = shard.cycle();
         this.checkpointSoon = checkpointSoon;
-        this.clockMillis = shard.clock()::currentTimeMillis;
+        this.clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(shard.clock().nanoTime());
         this.pace = new RelocationPace(log, settings, clockMillis);
         this.copies = new MessageCopies(shard, dispatcher);
     }
@@ -117,6 +120,7 @@ public final class Relocation {
             then.run();
             return;
         }
+        pace.countBegins();
         SpaceCount count = new SpaceCount(state, log.segmentEnd(from), 0);
         count(count, () -> {
             pace.counted(count.unsettledBytes(), count.bytesBefore(), from);
@@ -140,6 +144,7 @@ public final class Relocation {
         boolean isWorthIt = pace.isWorthIt(from, movedInRun) && pace.size(end) >= pace.segments(1);
         if (!isWorthIt || state.oldestImmovable() < end) {
             finish();
+            if (pace.isCountBehind()) lookAgainLater();
             return;
         }
         lanes.clear();
@@ -151,6 +156,16 @@ public final class Relocation {
         forgetting = false;
         destinations = List.copyOf(state.destinations()).iterator();
         next(this::move);
+    }
+
+    /** The acknowledgements that end a backlog may be the last entries for long, and then no checkpoint follows. */
+    private void lookAgainLater() {
+        if (isLookPlanned || !log.acceptsMessages()) return; // a full log is looked at by every checkpoint's timer
+        isLookPlanned = true;
+        cycle.runLater(Math.max(SOONEST_LOOK_MILLIS, pace.millisUntilNextCount()), () -> {
+            isLookPlanned = false;
+            start();
+        });
     }
 
     private void next(Runnable step) {

@@ -19,8 +19,10 @@ final class RelocationPace {
     private static final int CREDIT_SEGMENTS = 4;
     /** The count of what is unsettled holds while the log grows by less than this part of it. */
     private static final int COUNT_AGAIN_PART = 8;
-    /** A full disk does not grow: there it is counted again after so long. */
-    private static final long COUNT_AGAIN_WHEN_FULL_MILLIS = 5_000;
+    /** A log that is full or being drained hardly grows: then it is counted again after so long. */
+    private static final long COUNT_AGAIN_MILLIS = 5_000;
+    /** While the disk has room, the time between two counts is so many times longer than the last one took. */
+    private static final int REST_PER_COUNT = 50;
     /** Of the room that is kept on a full disk, what a copy may take. */
     private static final int PART_OF_RESERVE = 8;
 
@@ -31,6 +33,8 @@ final class RelocationPace {
     private long oldestUnsettledBytes;
     private long countedAtEnd = Long.MIN_VALUE;
     private long countedAtMillis;
+    private long countBeganAtEnd;
+    private long countBeganAtMillis;
     private long countedFrom;
     private long startSeen;
     /** Where the log would end if it had grown by no more than consumers have freed. */
@@ -94,8 +98,24 @@ final class RelocationPace {
     boolean isCounted(long from) {
         if (countedAtEnd == Long.MIN_VALUE) return false;
         if (size(countedAtEnd) >= Math.max(segments(1), size(log.startOffset()) / COUNT_AGAIN_PART)) return false;
-        boolean isOld = clockMillis.getAsLong() - countedAtMillis > COUNT_AGAIN_WHEN_FULL_MILLIS;
-        return log.acceptsMessages() || !isOld && from == countedFrom;
+        if (log.acceptsMessages()) return !isCountBehind() || millisUntilNextCount() > 0;
+        return clockMillis.getAsLong() - countedAtMillis <= COUNT_AGAIN_MILLIS && from == countedFrom;
+    }
+
+    /** Whether the log has entries, such as acknowledgements, that the last count may not know. */
+    boolean isCountBehind() {
+        return log.endOffset() != countBeganAtEnd;
+    }
+
+    /** Time until a count that is behind is repeated; 0 when that is due. */
+    long millisUntilNextCount() {
+        long rest = Math.max(COUNT_AGAIN_MILLIS, REST_PER_COUNT * (countedAtMillis - countBeganAtMillis));
+        return Math.max(0, countedAtMillis + rest - clockMillis.getAsLong());
+    }
+
+    void countBegins() {
+        countBeganAtEnd = log.endOffset();
+        countBeganAtMillis = clockMillis.getAsLong();
     }
 
     /** Takes over a count of what is unsettled: in the whole log, and in the segment at {@code from}. */

@@ -28,6 +28,7 @@ class RelocationPaceTest {
     }
 
     private void countNow() {
+        pace.countBegins();
         pace.counted(0, 0, 0);
     }
 
@@ -85,11 +86,29 @@ class RelocationPaceTest {
         assertThat(pace.isCounted(0)).isFalse();
         countNow();
         assertThat(pace.isCounted(0)).isTrue();
-        clock.advanceMillis(3_600_000);
         grow(0.9);
         assertThat(pace.isCounted(0)).isTrue();
         grow(0.2);
         assertThat(pace.isCounted(0)).isFalse();
+    }
+
+    @Test
+    void aCountThatIsBehindHoldsFiftyTimesAsLongAsItTook() {
+        pace.countBegins();
+        clock.advanceMillis(1_000);
+        pace.counted(0, 0, 0);
+        grow(0.01);
+        clock.advanceMillis(49_999);
+        assertThat(pace.isCounted(0)).isTrue();
+        clock.advanceMillis(1);
+        assertThat(pace.isCounted(0)).isFalse();
+    }
+
+    @Test
+    void aCountOfALogThatHasNotChangedHoldsForEver() {
+        countNow();
+        clock.advanceMillis(3_600_000);
+        assertThat(pace.isCounted(0)).isTrue();
     }
 
     @Test

@@ -270,4 +270,22 @@ class SpaceTest {
         assertThat(usage.holders()).extracting(SpaceUsage.Holder::messages).contains(400L, 4L, 200L);
         assertThat(usage.holders()).isSortedAccordingTo((a, b) -> Long.compare(b.bytes(), a.bytes()));
     }
+
+    @Test
+    void theSpaceOfADrainedBacklogIsFreedThoughNothingMoreIsSent() {
+        send(DestinationKind.QUEUE, "dead", 0, 1_000, 0);
+        for (int i = 1; i <= 2_000; i++) {
+            send(DestinationKind.QUEUE, "backlog", i, FILLING_BYTES, 0);
+            broker.advance(1);
+        }
+        client.onDelivery = delivery -> {
+            client.acknowledge(false, reply -> {}, new long[] {50, delivery.sequence(), 1});
+            client.credit(50, 1);
+        };
+        client.consume(50, DestinationKind.QUEUE, "backlog", "", 10, reply -> {});
+        for (int second = 0; second < 30; second++) broker.advance(1_000);
+        look();
+        assertBounded();
+        assertThat(logBytes()).isLessThan(MOST_SEGMENTS * SEGMENT_BYTES);
+    }
 }
