@@ -94,7 +94,7 @@ public final class CommitCycle {
 
     /** Bytes that were appended to the log since the last batch ended. */
     public long bytesOfNextBatch() {
-        return log.endOffset() - ledger.batchEnd();
+        return ledger.bytesOfNextBatch(log.endOffset());
     }
 
     /**

@@ -129,6 +129,11 @@ public final class CommitLedger {
         waitingLinks = 0;
     }
 
+    /** Bytes that a log which ends at an offset has got since the last batch ended. */
+    public long bytesOfNextBatch(long logEnd) {
+        return logEnd - batchEnd;
+    }
+
     /** Where the last batch ended. */
     long batchEnd() {
         return batchEnd;

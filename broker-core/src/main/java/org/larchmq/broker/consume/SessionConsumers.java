@@ -196,10 +196,15 @@ public final class SessionConsumers {
         cycle.schedule();
     }
 
-    /** Returns the credit of a consumer's last delivery, which never arrives. */
+    /** Takes back a consumer's last delivery, which is damaged and never arrives, and returns its credit. */
     public void notDelivered(int consumerId) {
         Consumer consumer = find(consumerId);
-        if (consumer == null || consumer.isClosed()) return;
+        if (consumer == null) return;
+        room.redeliveries.setLastAside(consumer);
+        if (consumer.isClosed()) {
+            forgetEmptyHanded();
+            return;
+        }
         consumer.returnLastCredit();
         consumer.feed().consumerReady();
         cycle.schedule();

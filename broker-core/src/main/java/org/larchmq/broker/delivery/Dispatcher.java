@@ -256,6 +256,10 @@ public final class Dispatcher implements DeliveryTurn {
         whenCommitted(reservation);
     }
 
+    long bytesOfNextBatch() {
+        return ledger.bytesOfNextBatch(log.endOffset());
+    }
+
     /** Runs something when all that was appended until now is committed. */
     void whenCommitted(Runnable then) {
         ledger.whenCommitted(log.endOffset(), then);

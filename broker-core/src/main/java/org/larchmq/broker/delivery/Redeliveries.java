@@ -21,6 +21,8 @@ public final class Redeliveries {
     /** The delay of a message that would be given up if the disk had room for it. */
     private static final long NO_ROOM_DELAY_MILLIS = 10_000;
 
+    private static final int GIVEN_UP_AT_ONCE_BYTES = 8 << 20;
+
     private static final String CONNECTION_LOST = "the consumer's connection was lost";
 
     private final Dispatcher dispatcher;
@@ -63,6 +65,15 @@ public final class Redeliveries {
         if (!consumer.held().isHeld(sequence)) return false;
         giveBackOne(consumer, sequence, said);
         return true;
+    }
+
+    /** Leaves the message of a consumer's last delivery in its queue, unsettled and for nobody, as any that is damaged. */
+    public void setLastAside(Consumer consumer) {
+        HeldMessages held = consumer.held();
+        long last = held.nextSequence() - 1;
+        if (!held.isHeld(last)) return;
+        consumer.feed().heldKeys().settled(held.priority(last), held.queueOffset(last), held.inMemory(last));
+        held.remove(last);
     }
 
     /**
@@ -186,12 +197,13 @@ public final class Redeliveries {
         int attempts = 1 + cursor.attempts(offset);
         boolean isParked = !attempt.said.isDeadLetter() && isParked(message, attempts);
         boolean isGivenUp = !isParked && isGivenUp(subscription, attempts, attempt.said);
-        if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
+        boolean isPutOff = attempt.said == OnReturn.NOTHING_SAID && isBatchFull();
+        if (isGivenUp && !isPutOff && dispatcher.forwarder().hasRoomFor(message)) {
             giveUp(message, attempts, attempt);
             return;
         }
         long delay = isParked ? 0 : attempt.said.retryAfterMillis();
-        if (isGivenUp) delay = NO_ROOM_DELAY_MILLIS;
+        if (isGivenUp) delay = isPutOff ? 0 : NO_ROOM_DELAY_MILLIS;
         if (delay == OnReturn.AS_SET) delay = delayAfter(attempts, subscription);
         if (inMemory) {
             dispatcher.state().returnInMemory(subscription, priority, offset, true);
@@ -203,6 +215,11 @@ public final class Redeliveries {
             Returned.appendTo(dispatcher.journal(), subscription.id(), priority, one, true);
         }
         makeReadyAfter(delay, subscription, priority, offset, inMemory);
+    }
+
+    /** One request can return gigabytes. What is not copied at once is given up in turns, see {@link #giveUpIfSpent}. */
+    private boolean isBatchFull() {
+        return dispatcher.bytesOfNextBatch() > GIVEN_UP_AT_ONCE_BYTES;
     }
 
     /** An application may have seen a message that is not in the log, or of a subscription that is not. */
@@ -308,8 +325,8 @@ public final class Redeliveries {
     }
 
     /**
-     * Gives up a message that is about to be handed out although its attempts are used up: the disk had no room for it after
-     * the last one. While there is none, it goes on waiting.
+     * Gives up a message that is about to be handed out although its attempts are used up: the disk or the batch had no
+     * room for it after the last one. While the disk has none, it goes on waiting.
      *
      * @return false when it is to be delivered
      */

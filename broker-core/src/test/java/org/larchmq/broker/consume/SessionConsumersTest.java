@@ -192,4 +192,17 @@ class SessionConsumersTest {
         }
         assertThat(drained).hasSize(20 * MOST_CONSUMERS).allMatch(reply -> reply.code() == ErrorCode.OK);
     }
+
+    @Test
+    void aDeliveryThatNeverArrivesIsNotHeldAndGoesToNobodyElse() {
+        consume(1, "", 1);
+        broker.run();
+        client.session().notDelivered(1);
+        broker.run();
+        client.acknowledge(false, reply -> {}, new long[] {1, 2, 1});
+        close(1, 2);
+        assertThat(consume(1, "", 0).code()).as("the closed consumer is gone").isEqualTo(ErrorCode.OK);
+        client.disconnect();
+        assertThat(waiting()).isEqualTo(MESSAGES - 2);
+    }
 }

@@ -162,4 +162,27 @@ class DeadLettersTest {
         broker.advance(60_000);
         assertThat(consume(2, "expired")).as("what is sent there expires there").hasSize(1);
     }
+
+    @Test
+    void oneReturnCopiesNoMoreThanAFewMegabytesAtOnce() {
+        int messages = 600;
+        for (int i = 1; i <= messages; i++) {
+            client.send(
+                    client.queue("orders"), SimulatedClient.message(7, i, new byte[50_000], true, 4, 0), code -> {});
+            broker.run();
+        }
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 10 * messages, reply -> {});
+        for (int attempt = 0; attempt < SimulatedBroker.MAX_DELIVERIES; attempt++) {
+            broker.run();
+            long before = broker.shard.log().endOffset();
+            client.giveBack(true, reply -> {}, new long[] {1, 1L + attempt * messages, messages});
+            assertThat(broker.shard.log().endOffset() - before).isLessThan(9 << 20);
+        }
+        broker.run();
+        assertThat(client.deliveries).hasSize(SimulatedBroker.MAX_DELIVERIES * messages);
+        client.deliveries.clear();
+        client.consume(2, DestinationKind.QUEUE, "DLQ", "", 10 * messages, reply -> {});
+        broker.run();
+        assertThat(client.deliveries).hasSize(messages);
+    }
 }
