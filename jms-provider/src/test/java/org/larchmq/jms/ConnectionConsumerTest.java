@@ -495,4 +495,18 @@ class ConnectionConsumerTest {
         assertThatThrownBy(session::getMessageListener).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> session.setMessageListener(null)).isInstanceOf(IllegalStateException.class);
     }
+
+    @Test
+    void aConnectionConsumerGetsMessagesThoughNoneAreToBeSentAhead() throws Exception {
+        connection.close();
+        connection = new LarchConnectionFactory("tcp://localhost:" + broker.port() + "?prefetch=0").createConnection();
+        connection.start();
+        sender = connection.createSession();
+        Queue queue = sender.createQueue("q");
+        CountDownLatch both = new CountDownLatch(2);
+        Pool pool = new Pool(1, Session.AUTO_ACKNOWLEDGE, (session, message) -> both.countDown());
+        connection.createConnectionConsumer(queue, null, pool, 1);
+        for (int i = 0; i < 2; i++) sender.createProducer(queue).send(sender.createMessage());
+        assertThat(both.await(SECONDS, TimeUnit.SECONDS)).isTrue();
+    }
 }

@@ -890,4 +890,27 @@ class DistributedTransactionTest {
                 .orElseThrow()
                 .used();
     }
+
+    @Test
+    void aResumedBranchKeepsWhatItReceivesWhileTheOneBeforeIsUndecided() throws Exception {
+        XAConnection connection = connect();
+        XASession session = connection.createXASession();
+        XAResource resource = session.getXAResource();
+        Queue queue = session.createQueue("in");
+        for (String text : List.of("a", "b")) session.createProducer(queue).send(session.createTextMessage(text));
+        MessageConsumer consumer = session.createConsumer(queue);
+        Xid outer = newXid();
+        Xid inner = newXid();
+        resource.start(outer, XAResource.TMNOFLAGS);
+        resource.end(outer, XAResource.TMSUSPEND);
+        resource.start(inner, XAResource.TMNOFLAGS);
+        assertThat(next(consumer)).isEqualTo("a");
+        resource.end(inner, XAResource.TMSUCCESS);
+        resource.start(outer, XAResource.TMRESUME);
+        assertThat(next(consumer)).isEqualTo("b");
+        resource.end(outer, XAResource.TMSUCCESS);
+        resource.commit(inner, true);
+        resource.commit(outer, true);
+        assertThat(broker.status().unsettledMessages()).isZero();
+    }
 }

@@ -7,6 +7,7 @@ import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.IllegalStateException;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -653,5 +654,38 @@ class FailoverTest {
                 assertThatThrownBy(session::commit).isInstanceOf(TransactionRolledBackException.class);
             }
         }
+    }
+
+    @Test
+    void whatAFailedAcknowledgeCoversComesAgainAlsoIfItWasReceivedAfterTheLoss() throws Exception {
+        Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+        Queue queue = session.createQueue("q");
+        Session sender = direct.createSession();
+        sender.createProducer(queue).send(sender.createTextMessage("a"));
+        MessageConsumer consumer = session.createConsumer(queue);
+        assertThat(text(consumer.receive(10_000))).isEqualTo("a");
+        wire.cut();
+        Message again = consumer.receive(10_000);
+        assertThatThrownBy(again::acknowledge).hasMessageContaining("delivered again");
+        assertThat(text(consumer.receive(10_000))).isEqualTo("a");
+    }
+
+    @Test
+    void aTemporaryQueueThatIsDeletedDuringAnOutageIsGoneAfterIt() throws Exception {
+        TemporaryQueue replies = connection.createSession().createTemporaryQueue();
+        wire.refuse();
+        wire.cut();
+        wire.awaitRefused();
+        CompletableFuture<Thread> deleter = new CompletableFuture<>();
+        var deleting = async(() -> {
+            deleter.complete(Thread.currentThread());
+            replies.delete();
+        });
+        while (deleter.get().getState() != Thread.State.TIMED_WAITING && !deleting.isDone()) Thread.onSpinWait();
+        wire.heal();
+        await(deleting);
+        Session sender = direct.createSession();
+        assertThatThrownBy(() -> sender.createProducer(replies).send(sender.createMessage()))
+                .isInstanceOf(InvalidDestinationException.class);
     }
 }

@@ -271,4 +271,26 @@ class TwoStoresTest {
             assertThat(messagesAt(second)).isEqualTo(1);
         }
     }
+
+    @Test
+    void aMessageThatATransactionTookDuringAnOutageReachesItsOwnQueue() throws Exception {
+        try (Connection direct = new LarchConnectionFactory("tcp://localhost:" + second.port()).createConnection();
+                Connection connection = throughTheWire()) {
+            Session there = direct.createSession();
+            there.createProducer(there.createQueue("b")); // numbered the other way round
+            MessageConsumer ofA = there.createConsumer(there.createQueue("a"));
+            direct.start();
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            MessageProducer toA = session.createProducer(session.createQueue("a"));
+            session.createProducer(session.createQueue("b"));
+            wire.refuse();
+            wire.cut();
+            wire.awaitRefused();
+            toA.send(session.createTextMessage("for a"));
+            wire.redirect(second.port());
+            wire.heal();
+            session.commit();
+            assertThat(ofA.receive(10_000)).isNotNull();
+        }
+    }
 }

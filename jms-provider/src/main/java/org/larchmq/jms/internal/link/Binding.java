@@ -49,6 +49,12 @@ public final class Binding {
         return route.epoch;
     }
 
+    /** The epoch in which the known handles are valid at least: until {@link #attach}, they are those of the lost transport. */
+    public int epochOfHandles() {
+        Route now = route;
+        return now.isAttached ? now.epoch : now.epoch - 1;
+    }
+
     public boolean isAttached() {
         return route.isAttached;
     }
@@ -77,7 +83,7 @@ public final class Binding {
         while (true) {
             Transport on = link.usable();
             Route now = route;
-            if (now.transport == on) return now;
+            if (now.transport == on && now.isAttached) return now;
             if (on.end() == null) throw JmsErrors.closed("session"); // only closed sessions are not moved to it
         }
     }

@@ -167,15 +167,14 @@ public final class BrokerDestinations {
     /** Deletes a temporary destination of this connection. Has no effect when that is done already. */
     public void deleteTemporary(LarchDestination destination) throws JMSException {
         if (!ownTemporaries.containsKey(destination.name())) return;
-        int handle = handle(destination);
-        Transport on = link.usable();
-        link.unlessLost(
-                on,
-                () -> on.callOrThrow(timeoutMillis, (id, out) -> {
-                    int mark = FrameType.DELETE_DESTINATION.begin(out);
-                    out.putInt(id).putInt(handle);
-                    FrameType.end(out, mark);
-                }));
+        link.repeat(on -> {
+            int handle = handle(destination); // a restore makes the destination again, under another one
+            return on.callOrThrow(timeoutMillis, (id, out) -> {
+                int mark = FrameType.DELETE_DESTINATION.begin(out);
+                out.putInt(id).putInt(handle);
+                FrameType.end(out, mark);
+            });
+        });
         ownTemporaries.remove(destination.name());
         handles.remove(destination);
     }

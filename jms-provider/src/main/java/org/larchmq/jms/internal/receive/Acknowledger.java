@@ -117,6 +117,13 @@ public final class Acknowledger implements Flusher.Watch {
         return isDue(!consumer.hasMessages());
     }
 
+    /** Takes note that a receiver does not keep the message that it held. */
+    void putBack(ConsumerInbox consumer) {
+        if (consumer.current() != null)
+            consumer.credit().notConsumed(consumer.current().size());
+        consumer.putBackCurrent();
+    }
+
     /** Takes note that a listener gets a message. */
     void handedToListener(ConsumerInbox consumer, Delivered message) {
         if (!consumer.isOnDemand()) count(consumer, message);

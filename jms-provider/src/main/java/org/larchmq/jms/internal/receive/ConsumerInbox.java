@@ -116,6 +116,7 @@ public final class ConsumerInbox implements ReturnNotes {
     boolean connectionLost() {
         boolean held = !delivered.isEmpty();
         losses++;
+        if (isOnDemand() && listener == null && hasMessages()) credit.setWanted(true); // a receiver may wait for it
         buffer.drop();
         forgetDelivered();
         settled.clear();

@@ -44,13 +44,19 @@ final class Credit {
         consumedBytes += bytes;
     }
 
+    /** Takes {@link #consumed} back for a message that will be handed over again. Its credit may have left already. */
+    void notConsumed(int bytes) {
+        consumedMessages--;
+        consumedBytes -= bytes;
+    }
+
     /**
      * Whether the broker should get credit now: half of what was granted is consumed, or nothing is left after a
      * recall.
      */
     boolean isDue(boolean nothingBuffered) {
         if (recalled) return nothingBuffered;
-        if (!granted || consumedMessages == 0) return false;
+        if (!granted || consumedMessages <= 0) return false;
         return consumedMessages >= Math.max(1, prefetch / 2) || consumedBytes >= prefetchBytes / 2;
     }
 
@@ -59,7 +65,7 @@ final class Credit {
     }
 
     int dueBytes() {
-        return recalled ? prefetchBytes : (int) Math.min(consumedBytes, Integer.MAX_VALUE);
+        return recalled ? prefetchBytes : (int) Math.max(0, Math.min(consumedBytes, Integer.MAX_VALUE));
     }
 
     /** Remembers that the credit which was due has gone to the broker. */

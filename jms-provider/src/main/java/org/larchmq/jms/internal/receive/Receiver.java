@@ -182,7 +182,7 @@ public final class Receiver {
         lock.lock();
         try {
             if (keep) flush = acknowledger.accepted(consumer);
-            else consumer.putBackCurrent();
+            else acknowledger.putBack(consumer);
         } finally {
             lock.unlock();
         }

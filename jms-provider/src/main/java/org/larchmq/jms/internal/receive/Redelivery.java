@@ -156,7 +156,7 @@ public final class Redelivery {
         ByteWriter frames = new ByteWriter(256);
         lock.lock();
         try {
-            if (binding.epoch() != route.epoch()) return frames;
+            if (binding.epoch() != route.epoch() || !route.isAttached()) return frames;
             for (ConsumerInbox consumer : consumers) consumer.notes().encode(consumer.id(), frames);
             AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
             for (ConsumerInbox consumer : consumers) {
@@ -210,8 +210,10 @@ public final class Redelivery {
                     "A message of {} is dropped: its listener has failed {} times",
                     consumer.destination(),
                     UNTRACKED_ATTEMPTS);
+            if (consumer.isOnDemand()) acknowledger.dropped(consumer, current);
             return;
         }
+        if (!consumer.isOnDemand()) consumer.credit().notConsumed(current.size());
         consumer.handOverAgain(current);
         ready.offer(consumer);
     }

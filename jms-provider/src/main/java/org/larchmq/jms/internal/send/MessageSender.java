@@ -220,7 +220,7 @@ public final class MessageSender {
     private void addTo(TransactedSends to, LarchDestination destination, Message message, SendOptions how)
             throws JMSException {
         LarchMessage own = encoder.own(message);
-        int epoch = binding.epoch(); // read before the handle, which is then at least as new
+        int epoch = binding.epochOfHandles(); // read before the handle, which is then at least as new
         int handle = destinations.handle(destination);
         lock.lock();
         try {

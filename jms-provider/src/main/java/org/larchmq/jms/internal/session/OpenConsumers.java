@@ -13,6 +13,8 @@ import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.jms.internal.options.ClientOptions;
+import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.receive.Credits;
 import org.larchmq.jms.internal.receive.ListenerFeed;
@@ -57,7 +59,9 @@ final class OpenConsumers {
      */
     ConsumerInbox open(ConsumerRequest request, boolean tracked) throws JMSException {
         int id = connection.deliveries().nextId();
-        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, connection.options());
+        ClientOptions options = connection.options();
+        if (lends && options.prefetch() == 0) options = options.with(Option.PREFETCH, "1"); // no receiver would ask
+        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, options);
         LarchDestination from = request.from();
         String selector = request.selector() == null ? "" : request.selector();
         int handling = tracked ? 0 : CreateConsumer.UNTRACKED;

@@ -135,6 +135,7 @@ final class SessionCore implements BranchSession {
 
     private void checkUnitNotLost() throws JMSException {
         if (!parts.inbox().takeUnitLost()) return;
+        parts.redelivery().returnAll(); // also what was received since, or the next call would acknowledge it
         throw JmsErrors.failed(
                 ClientError.CONNECTION_LOST,
                 "the connection was lost after these messages were received; they are not acknowledged, and are"

@@ -58,6 +58,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XAER_PROTO, "the session works for branch " + current.branch() + " already");
         }
         if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
+        if (flags == TMRESUME) attempt(unanswered::settle); // or it would take what is received next for its own
         Association next = switch (flags) {
             case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
             case TMRESUME -> suspended.remove(branch);

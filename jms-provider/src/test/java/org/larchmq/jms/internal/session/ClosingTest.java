@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -372,5 +373,28 @@ class ClosingTest {
 
         while (listening.get().getState() != Thread.State.WAITING)
             assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void aMessageOnDemandThatIsLostWithItsConnectionIsAskedForAgain() throws Exception {
+        MessageConsumer consumer = consumer(open(broker.failoverUri("prefetch=0"), Session.AUTO_ACKNOWLEDGE));
+        CompletableFuture<Message> received = new CompletableFuture<>();
+        new Thread(() -> {
+                    try {
+                        received.complete(consumer.receive());
+                    } catch (JMSException e) {
+                        received.completeExceptionally(e);
+                    }
+                })
+                .start();
+        broker.expect(FrameType.CREDIT);
+        connection.stop();
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        broker.fatal(ErrorCode.STOPPING, "the test stops");
+        broker.expect(FrameType.CREATE_CONSUMER);
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 2, Encoded.text("a"));
+        assertThat(received.get(10, TimeUnit.SECONDS)).isNotNull();
     }
 }

@@ -572,4 +572,32 @@ class ReceivingTest {
         assertThat(returned.from()).isEqualTo(1);
         assertThat(returned.count()).isEqualTo(1);
     }
+
+    @Test
+    void aSubscriberOnDemandAsksForTheNextMessageAfterItHasDroppedOne() throws Exception {
+        Session session = session("&prefetch=0", Session.AUTO_ACKNOWLEDGE);
+        session.createConsumer(session.createTopic("t")).setMessageListener(message -> {
+            throw new IllegalArgumentException("never");
+        });
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        broker.expect(FrameType.CREDIT);
+    }
+
+    @Test
+    void aMessageThatIsPutBackEarnsCreditOnce() throws Exception {
+        Session session = session("&prefetch=4", Session.AUTO_ACKNOWLEDGE);
+        LarchConsumer consumer = (LarchConsumer) consumer(session);
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+        for (int i = 0; i < 4; i++) {
+            assertThatThrownBy(() -> consumer.receiveBody(byte[].class, 10_000))
+                    .isInstanceOf(jakarta.jms.MessageFormatException.class);
+        }
+        session.createProducer(session.createQueue("later"));
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.OPEN_DESTINATION))
+                .isFalse();
+    }
 }
