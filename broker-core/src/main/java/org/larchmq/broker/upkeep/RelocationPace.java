@@ -25,6 +25,8 @@ final class RelocationPace {
     private static final int REST_PER_COUNT = 50;
     /** Of the room that is kept on a full disk, what a copy may take. */
     private static final int PART_OF_RESERVE = 8;
+    /** Of that room, what an urgent copy leaves for acknowledgements. */
+    private static final int PART_LEFT_OF_RESERVE = 4;
 
     private final CommitLog log;
     private final CommitLogSettings settings;
@@ -49,7 +51,7 @@ final class RelocationPace {
         this.clockMillis = clockMillis;
         this.startSeen = log.startOffset();
         this.endSeen = log.endOffset();
-        this.endKeptUpWith = log.endOffset();
+        this.endKeptUpWith = log.startOffset(); // a restart must not excuse what has piled up before
     }
 
     /** Bytes of so many segments. */
@@ -133,18 +135,24 @@ final class RelocationPace {
      */
     boolean isWorthIt(long from, long movedInRun) {
         long settled = size(from) - unsettledBytes;
+        boolean isUrgent = settled > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS);
         if (!log.acceptsMessages()) {
             // a full disk has little room for this, and nothing else makes room on it
-            return from == log.startOffset()
-                    && settled > segments(1)
-                    && oldestUnsettledBytes <= settings.reservedBytes() / PART_OF_RESERVE;
+            return movedInRun == 0 && settled > segments(1) && oldestUnsettledBytes <= roomWhenFull(isUrgent);
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
-        if (settled > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS)) return true;
+        if (isUrgent) return true;
         // a backlog that has grown since it was counted looks settled by so much, and copying it would free nothing
         long perhapsUnsettled = unsettledBytes / (COUNT_AGAIN_PART - 1);
         if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1);
         credit = Math.min(credit, 0); // the bytes that built a backlog must not pay for copying it while it is drained
         return false;
+    }
+
+    /** Bytes that the copy of a segment may take on a full disk. The segment is freed by the next checkpoint. */
+    private long roomWhenFull(boolean isUrgent) {
+        long usual = settings.reservedBytes() / PART_OF_RESERVE;
+        if (!isUrgent) return usual;
+        return Math.max(usual, log.usableBytes() - settings.reservedBytes() / PART_LEFT_OF_RESERVE);
     }
 }

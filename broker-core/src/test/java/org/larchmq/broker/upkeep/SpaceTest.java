@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -271,21 +273,64 @@ class SpaceTest {
         assertThat(usage.holders()).isSortedAccordingTo((a, b) -> Long.compare(b.bytes(), a.bytes()));
     }
 
-    @Test
-    void theSpaceOfADrainedBacklogIsFreedThoughNothingMoreIsSent() {
-        send(DestinationKind.QUEUE, "dead", 0, 1_000, 0);
-        for (int i = 1; i <= 2_000; i++) {
-            send(DestinationKind.QUEUE, "backlog", i, FILLING_BYTES, 0);
-            broker.advance(1);
-        }
+    private void drainBacklog() {
         client.onDelivery = delivery -> {
             client.acknowledge(false, reply -> {}, new long[] {50, delivery.sequence(), 1});
             client.credit(50, 1);
         };
         client.consume(50, DestinationKind.QUEUE, "backlog", "", 10, reply -> {});
         for (int second = 0; second < 30; second++) broker.advance(1_000);
-        look();
-        assertBounded();
+        client.onDelivery = client.deliveries::add;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSpaceOfADrainedBacklogIsFreedThoughNothingMoreIsSent(boolean isRestarted) {
+        send(DestinationKind.QUEUE, "dead", 0, 1_000, 0);
+        for (int i = 1; i <= 2_000; i++) {
+            send(DestinationKind.QUEUE, "backlog", i, FILLING_BYTES, 0);
+            broker.advance(1);
+        }
+        if (isRestarted) restart(disk.afterPowerLoss());
+        drainBacklog();
         assertThat(logBytes()).isLessThan(MOST_SEGMENTS * SEGMENT_BYTES);
+    }
+
+    private void startOnASmallDisk() {
+        var store = new BrokerSettings.Store(Flush.SYNC, 100, SEGMENT_BYTES, 1 << 20, 4 << 20, 300, 1 << 20, 1 << 20);
+        disk = new SimulatedDisk(2);
+        disk.capacity(40 << 20);
+        broker = new SimulatedBroker(disk, clock, false, SimulatedBroker.SETTINGS.with(store));
+        client = broker.connect();
+    }
+
+    private void fillTheDiskAndDrainIt() {
+        for (int i = 10_000; broker.shard.log().acceptsMessages(); i++) {
+            byte[] message = SimulatedClient.message(7, i, new byte[FILLING_BYTES], true, 4, 0);
+            client.send(client.queue("backlog"), message, code -> {});
+            broker.advance(100);
+        }
+        drainBacklog();
+        assertThat(broker.shard.log().acceptsMessages()).isTrue();
+        assertThat(logBytes()).isLessThan(6 * SEGMENT_BYTES);
+    }
+
+    @Test
+    void aFullDiskIsFreedByDrainingThoughMuchWaitsInItsOldestSegment() {
+        startOnASmallDisk();
+        for (int i = 0; i < 800; i++) send(DestinationKind.QUEUE, "dead", i, 1_000, 0);
+        fillTheDiskAndDrainIt();
+        assertThat(received(DestinationKind.QUEUE, "dead")).isEqualTo(range(0, 800));
+    }
+
+    @Test
+    void aFullDiskIsFreedByDrainingThoughALargeMessageLiesAcrossItsOldestSegments() {
+        startOnASmallDisk();
+        for (int i = 0; broker.shard.log().endOffset() < SEGMENT_BYTES - 90_000; i++) {
+            send(DestinationKind.QUEUE, "backlog", i, 5_000, 0);
+        }
+        send(DestinationKind.QUEUE, "dead", 9_999, 200_000, 0);
+        fillTheDiskAndDrainIt();
+        assertThat(received(DestinationKind.QUEUE, "dead")).containsExactly(9_999L);
     }
 }
