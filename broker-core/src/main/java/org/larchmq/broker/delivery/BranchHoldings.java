@@ -1,9 +1,11 @@
 package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -23,6 +25,9 @@ public final class BranchHoldings {
     /** What each consumer has received last. */
     private final Map<Consumer, Settling.Received> last = new LinkedHashMap<>(2);
 
+    /** Made at a stop, which asks about every message in memory; null before. */
+    private Set<Settling.Received> softIndex;
+
     private GivingBack givingBack;
     private int softGivenBack;
 
@@ -35,6 +40,7 @@ public final class BranchHoldings {
     public void takeOver(Settling acknowledged) {
         logged.addAll(acknowledged.logged());
         soft.addAll(acknowledged.soft());
+        softIndex = null;
         acknowledged.addLastOfEach(last);
         acknowledged.releaseHolders(false);
         closeKeys(acknowledged);
@@ -59,14 +65,8 @@ public final class BranchHoldings {
 
     /** Whether it holds this message, which is in memory only. */
     public boolean holdsInMemory(Subscription subscription, int priority, long queueOffset) {
-        for (Settling.Received message : soft) {
-            boolean isIt = message.inMemory()
-                    && message.subscription() == subscription
-                    && message.priority() == priority
-                    && message.queueOffset() == queueOffset;
-            if (isIt) return true;
-        }
-        return false;
+        if (softIndex == null) softIndex = new HashSet<>(soft);
+        return softIndex.contains(new Settling.Received(subscription, priority, queueOffset, true));
     }
 
     /** What survives: for the entry of a prepare. Not to be changed. */

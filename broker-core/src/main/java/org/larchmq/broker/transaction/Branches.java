@@ -63,10 +63,17 @@ public final class Branches {
             refuse(client, requestId, ErrorCode.ILLEGAL_STATE, text);
             return;
         }
+        if (start.isJoin() && session.open().size() >= LIMIT) {
+            String text =
+                    "this connection has " + LIMIT + " pieces of work under way; end some before it joins a branch";
+            refuse(client, requestId, ErrorCode.LIMIT_REACHED, text);
+            return;
+        }
         OpenBranch branch = start.isJoin()
                 ? joined(client, requestId, start.branch())
                 : begun(session, requestId, start.branch(), start.timeoutMillis());
         if (branch == null) return;
+        if (start.isJoin() && !branch.isWorkedForBy(session)) session.forget(branch.staged); // its earlier numbers
         branch.workBegins(session);
         session.workFor(start.transactionId(), branch.staged);
         answer(client, requestId, Answer.DONE);

@@ -110,7 +110,8 @@ public final class SessionTransactions {
         }
         over = room.shares().over(client.user(), share, 1, bytes);
         if (over != null) {
-            if (!transaction.isStarted()) open.remove(transactionId); // nothing of it is kept
+            if (!transaction.isStarted() && !transaction.isBranch())
+                open.remove(transactionId); // nothing of it is kept
             output.refused(sendSequence, ErrorCode.LIMIT_REACHED, over);
             return;
         }

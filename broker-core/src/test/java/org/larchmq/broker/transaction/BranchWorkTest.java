@@ -113,4 +113,22 @@ class BranchWorkTest {
         assertThat(broker.used("branches of distributed transactions")).isZero();
         assertThat(start(first, false, 6).code()).isEqualTo(ErrorCode.OK);
     }
+
+    @Test
+    void piecesOfWorkThatAreUnderWayAreLimited() {
+        start(first, false, 1);
+        for (int id = 2; id <= Branches.LIMIT; id++)
+            assertThat(start(first, true, id).code()).isEqualTo(ErrorCode.OK);
+        assertThat(start(first, true, Branches.LIMIT + 1).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
+    }
+
+    @Test
+    void piecesOfWorkThatHaveEndedDoNotCount() {
+        for (int id = 1; id <= Branches.LIMIT + 1; id++) {
+            assertThat(start(first, id > 1, id).code()).isEqualTo(ErrorCode.OK);
+            end(first);
+        }
+        assertThat(prepare(first)).isEqualTo(ErrorCode.OK);
+        assertThat(committed()).isEqualTo(Branches.LIMIT + 1);
+    }
 }

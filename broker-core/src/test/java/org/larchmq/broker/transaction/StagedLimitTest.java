@@ -148,4 +148,20 @@ class StagedLimitTest {
     private static byte[] message(int sequence) {
         return SimulatedClient.message(7, sequence, new byte[20], true, 4, 0);
     }
+
+    @Test
+    void whatABranchStagesAfterARefusalEndsWithIt() {
+        stage(client, 1, IN_ONE);
+        stage(client, 2, IN_ONE);
+        client.startBranch(BRANCH, false, 50, 0, reply -> {});
+        stage(client, 50, 1);
+        assertThat(answers).last().isEqualTo(ErrorCode.LIMIT_REACHED);
+        client.rollback(1, reply -> {});
+        client.rollback(2, reply -> {});
+        stage(client, 50, 10);
+        client.endBranch(BRANCH, false, List.of(), List.of(), reply -> {});
+        client.rollbackBranch(BRANCH, reply -> {});
+        broker.run();
+        assertThat(broker.used("messages in open transactions")).isZero();
+    }
 }
