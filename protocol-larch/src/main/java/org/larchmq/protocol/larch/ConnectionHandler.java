@@ -109,9 +109,9 @@ final class ConnectionHandler extends LastHandler {
         dropLeftOver();
         clientId.end();
         if (counted) cost.ended(shardSide.share().spentNanos(), endpoint.turns().nowNanos());
+        shardSide.endSessionSoon(); // first: a stop ends the sessions of those connections only that it still knows
         if (counted) endpoint.closed(this, connectionId);
         if (isWaiting) endpoint.onShard(() -> endpoint.reception().left(this));
-        shardSide.endSessionSoon();
     }
 
     @Override

@@ -175,7 +175,10 @@ final class ConnectionLink implements SessionOutput {
 
     private void writeLarge() {
         while (out.size() < MAX_COLLECTED_BYTES) {
-            if (large.writePart(out)) continue;
+            if (large.writePart(out)) {
+                if (memory.isOutputFull()) return; // one part at a time, as for small messages
+                continue;
+            }
             if (!large.isWhole()) notDelivered.accept(large.consumerId());
             endLarge();
             freeAgain.run();

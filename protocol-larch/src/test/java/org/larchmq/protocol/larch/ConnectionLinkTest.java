@@ -401,4 +401,14 @@ class ConnectionLinkTest {
         memory.waiting(-(1 << 30));
         assertThat(freeAgain).isEqualTo(1);
     }
+
+    @Test
+    void aLargeMessageLeavesPartByPartWhileOthersHaveFilledTheOutput() {
+        memory.waiting(1 << 30);
+        link.deliver(1, 1, 1, message(MessageLayout.FLAG_LARGE, 10), null);
+        link.flush();
+        memory.waiting(-(1 << 30));
+        assertThat(types()).containsExactly(FrameType.DELIVER_LARGE, FrameType.DELIVER_PART);
+        link.abandon();
+    }
 }
