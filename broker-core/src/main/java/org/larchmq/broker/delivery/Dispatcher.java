@@ -46,6 +46,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final Journal journal;
     private final CommitLog log;
     private final CommitLedger ledger;
+    private final DueDeadLetters dueDeadLetters;
     private final StoredMessage message;
     private final Clock clock;
     private final RedeliveryRules redeliveryRules;
@@ -82,6 +83,7 @@ public final class Dispatcher implements DeliveryTurn {
         this.journal = journal;
         this.log = log;
         this.ledger = ledger;
+        this.dueDeadLetters = new DueDeadLetters(() -> ledger.bytesOfNextBatch(log.endOffset()));
         this.message = new StoredMessage(log);
         this.clock = clock;
         this.redeliveryRules = redeliveryRules;
@@ -140,6 +142,7 @@ public final class Dispatcher implements DeliveryTurn {
 
     @Override
     public boolean run() {
+        dueDeadLetters.goOn();
         beginWork();
         collectNews();
         long sharedUsed = 0;
@@ -256,8 +259,8 @@ public final class Dispatcher implements DeliveryTurn {
         whenCommitted(reservation);
     }
 
-    long bytesOfNextBatch() {
-        return ledger.bytesOfNextBatch(log.endOffset());
+    DueDeadLetters dueDeadLetters() {
+        return dueDeadLetters;
     }
 
     /** Runs something when all that was appended until now is committed. */

@@ -36,7 +36,7 @@ public final class Feed {
     private int turn;
     private boolean inReadyList;
     private boolean wasCutShort;
-    private boolean handedOut;
+    private boolean hasWorked;
     private int returnsOwed;
     private int uncommittedReservations;
     private long committedReservations;
@@ -169,7 +169,7 @@ public final class Feed {
         if (returnsOwed > 0) return false;
         int left = most;
         wasCutShort = false;
-        handedOut = false;
+        hasWorked = false;
         inOrder.mayHaveWork(interest.takeNewPriorities());
         inOrder.begin();
         scan.begin();
@@ -183,6 +183,7 @@ public final class Feed {
             for (int i = 0; i < consumers.size() && left > 0 && !wasCutShort; i++) {
                 int index = (first + i) % consumers.size();
                 int delivered = deliver(consumers.get(index), chunk);
+                if (wasCutShort) turn = index;
                 if (delivered == 0) continue;
                 turn = index + 1; // who got nothing has not had a turn
                 progress = true;
@@ -197,13 +198,14 @@ public final class Feed {
 
     private int deliver(Consumer consumer, int most) {
         if (!consumer.canTake()) return 0;
-        if (dispatcher.isWorkUsedUp() || handedOut && dispatcher.isTurnOver()) {
+        if (dispatcher.isWorkUsedUp() || hasWorked && dispatcher.isTurnOver()) {
             wasCutShort = true;
             return 0;
         }
-        handedOut = true;
         if (keyed != null) keyed.turnOf(consumer);
-        return consumer.isSelective() ? scan.deliver(consumer, most) : inOrder.deliver(consumer, most);
+        int delivered = consumer.isSelective() ? scan.deliver(consumer, most) : inOrder.deliver(consumer, most);
+        hasWorked |= delivered > 0 || scan.hasLooked() || inOrder.hasPassedOver(); // a round of idle ones must end
+        return delivered;
     }
 
     /** Whose application waits comes first; one message each. */

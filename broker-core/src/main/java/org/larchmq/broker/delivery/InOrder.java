@@ -69,6 +69,11 @@ final class InOrder {
         return isUsedUp;
     }
 
+    /** Whether a message was passed over in this turn. */
+    boolean hasPassedOver() {
+        return spent > 0;
+    }
+
     /** Priorities may have something new, one bit each. */
     void mayHaveWork(int priorities) {
         lanesWithWork |= priorities;

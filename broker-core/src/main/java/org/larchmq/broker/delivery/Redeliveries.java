@@ -21,8 +21,6 @@ public final class Redeliveries {
     /** The delay of a message that would be given up if the disk had room for it. */
     private static final long NO_ROOM_DELAY_MILLIS = 10_000;
 
-    private static final int GIVEN_UP_AT_ONCE_BYTES = 8 << 20;
-
     private static final String CONNECTION_LOST = "the consumer's connection was lost";
 
     private final Dispatcher dispatcher;
@@ -197,7 +195,9 @@ public final class Redeliveries {
         int attempts = 1 + cursor.attempts(offset);
         boolean isParked = !attempt.said.isDeadLetter() && isParked(message, attempts);
         boolean isGivenUp = !isParked && isGivenUp(subscription, attempts, attempt.said);
-        boolean isPutOff = attempt.said == OnReturn.NOTHING_SAID && isBatchFull();
+        boolean isPutOff = isGivenUp
+                && !attempt.said.isDeadLetter()
+                && dispatcher.dueDeadLetters().isBusy();
         if (isGivenUp && !isPutOff && dispatcher.forwarder().hasRoomFor(message)) {
             giveUp(message, attempts, attempt);
             return;
@@ -214,12 +214,26 @@ public final class Redeliveries {
             logDelay(delay, subscription, priority, one);
             Returned.appendTo(dispatcher.journal(), subscription.id(), priority, one, true);
         }
-        makeReadyAfter(delay, subscription, priority, offset, inMemory);
+        if (isPutOff) giveUpLater(message, attempts, attempt);
+        else makeReadyAfter(delay, subscription, priority, offset, inMemory);
     }
 
-    /** One request can return gigabytes. What is not copied at once is given up in turns, see {@link #giveUpIfSpent}. */
-    private boolean isBatchFull() {
-        return dispatcher.bytesOfNextBatch() > GIVEN_UP_AT_ONCE_BYTES;
+    /** Gives up a message in its turn; its last attempt is recorded already. */
+    private void giveUpLater(WaitingMessage message, int attempts, Attempt attempt) {
+        HeldKeys keys = dispatcher.feed(message.subscription()).heldKeys();
+        keys.close(message.priority(), message.queueOffset(), message.inMemory());
+        dispatcher.dueDeadLetters().add(() -> {
+            if (message.subscription().isGone()) return;
+            if (message.cursor().isSettled(message.queueOffset())) {
+                keys.settled(message.priority(), message.queueOffset(), message.inMemory());
+                return;
+            }
+            NoRoom.tryOrWait(message, dispatcher, () -> {
+                boolean hasRoom = dispatcher.forwarder().hasRoomFor(message);
+                if (hasRoom) giveUp(message, attempts, attempt);
+                return hasRoom;
+            });
+        });
     }
 
     /** An application may have seen a message that is not in the log, or of a subscription that is not. */
@@ -309,7 +323,8 @@ public final class Redeliveries {
         boolean isParked = isParked(message, attempts);
         boolean isGivenUp = !isParked && isSpent(subscription, attempts);
         if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
-            giveUp(message, attempts, Attempt.OF_A_BRANCH);
+            if (dispatcher.dueDeadLetters().isBusy()) giveUpLater(message, attempts, Attempt.OF_A_BRANCH);
+            else giveUp(message, attempts, Attempt.OF_A_BRANCH);
             return;
         }
         long delay = isParked ? 0 : delayAfter(attempts, subscription);
@@ -325,8 +340,8 @@ public final class Redeliveries {
     }
 
     /**
-     * Gives up a message that is about to be handed out although its attempts are used up: the disk or the batch had no
-     * room for it after the last one. While the disk has none, it goes on waiting.
+     * Gives up a message that is about to be handed out although its attempts are used up: the disk had no room for it after
+     * the last one, or the broker was restarted. While there is none, it goes on waiting.
      *
      * @return false when it is to be delivered
      */

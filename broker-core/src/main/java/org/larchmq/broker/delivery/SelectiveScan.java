@@ -114,6 +114,11 @@ final class SelectiveScan {
         share = Math.max(READ_COST * LEAST_SHARE, budget / consumers);
     }
 
+    /** Whether somebody has had a message to look at in this turn. */
+    boolean hasLooked() {
+        return looks > 0;
+    }
+
     /** Whether somebody could have looked further in this turn. */
     boolean isUnfinished() {
         return unfinished;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.session.RecordingLink;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -89,5 +91,28 @@ class HandOutTurnsTest {
             broker.run();
             assertThat(asked).isLessThan(1_000);
         }
+    }
+
+    @Test
+    void theLastOfManyIdleConsumersIsServedAndThenTheLoopRests() {
+        DeliveryFixture fixture = new DeliveryFixture();
+        Subscription queue = fixture.queue("q");
+        RecordingLink slowToAsk = new RecordingLink() {
+            @Override
+            public boolean isWritable() {
+                fixture.clock.advanceNanos(10 * MICRO);
+                return true;
+            }
+        };
+        Consumer last = null;
+        for (int i = 0; i < 200; i++) {
+            last = TestConsumer.of(i + 1, slowToAsk, "JMS_LARCH_TAG = 't" + i + "'", 10);
+            fixture.dispatcher.feed(queue).attach(last);
+        }
+        fixture.sender.send(fixture.sender.queue("q"), SimulatedClient.tagged(7, 1, new byte[1], "t199"), code -> {});
+        int steps = 0;
+        while (steps < 2_000 && fixture.broker.loop.runOne()) steps++;
+        assertThat(last.isEmptyHanded()).isFalse();
+        assertThat(steps).isLessThan(2_000);
     }
 }

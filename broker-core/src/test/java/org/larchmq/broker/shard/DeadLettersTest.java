@@ -10,6 +10,7 @@ import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Trail;
 import org.larchmq.store.io.SimulatedClock;
@@ -163,26 +164,50 @@ class DeadLettersTest {
         assertThat(consume(2, "expired")).as("what is sent there expires there").hasSize(1);
     }
 
-    @Test
-    void oneReturnCopiesNoMoreThanAFewMegabytesAtOnce() {
-        int messages = 600;
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void manyMessagesAreGivenUpInTurnsAndInOrderThoughTheirConsumerIsGone(boolean byBranch) {
+        int messages = 300;
         for (int i = 1; i <= messages; i++) {
-            client.send(
-                    client.queue("orders"), SimulatedClient.message(7, i, new byte[50_000], true, 4, 0), code -> {});
+            byte[] message = SimulatedClient.message(7, i, new byte[50_000], true, 4, 0);
+            client.send(client.queue("orders"), SimulatedClient.keyed("key" + i % 7, message), code -> {});
             broker.run();
         }
         client.consume(1, DestinationKind.QUEUE, "orders", "", 10 * messages, reply -> {});
-        for (int attempt = 0; attempt < SimulatedBroker.MAX_DELIVERIES; attempt++) {
+        long[] all = {1, 1, messages};
+        for (int attempt = 1; attempt < SimulatedBroker.MAX_DELIVERIES; attempt++, all[1] += messages) {
             broker.run();
-            long before = broker.shard.log().endOffset();
-            client.giveBack(true, reply -> {}, new long[] {1, 1L + attempt * messages, messages});
-            assertThat(broker.shard.log().endOffset() - before).isLessThan(9 << 20);
+            client.giveBack(true, reply -> {}, all.clone());
         }
         broker.run();
-        assertThat(client.deliveries).hasSize(SimulatedBroker.MAX_DELIVERIES * messages);
+        BranchId branch = new BranchId(1, new byte[] {1}, new byte[0]);
+        if (byBranch) {
+            client.startBranch(branch, false, 1, 0, reply -> {});
+            client.endBranch(branch, false, List.of(), List.of(), reply -> {}, all);
+            broker.answer(then -> client.prepareBranch(branch, then));
+            client.closeConsumer(1, all[1] + messages, reply -> {});
+        }
+        long before = broker.shard.log().endOffset();
+        if (byBranch) client.rollbackBranch(branch, reply -> {});
+        else client.giveBack(true, reply -> {}, all);
+        client.closeConsumer(1, all[1] + messages, reply -> {});
+        do {
+            assertThat(broker.shard.log().endOffset() - before)
+                    .as("bytes of a step")
+                    .isLessThan(3 << 20);
+            before = broker.shard.log().endOffset();
+        } while (broker.loop.runOne());
         client.deliveries.clear();
         client.consume(2, DestinationKind.QUEUE, "DLQ", "", 10 * messages, reply -> {});
         broker.run();
-        assertThat(client.deliveries).hasSize(messages);
+        assertThat(client.deliveries.stream().map(SimulatedClient.Delivery::messageSequence))
+                .hasSize(messages)
+                .isSorted();
+        send(DestinationKind.QUEUE, "orders", true, 0);
+        client.send(
+                client.queue("orders"),
+                SimulatedClient.keyed("key1", SimulatedClient.message(7, 999, new byte[1], true, 4, 0)),
+                code -> {});
+        assertThat(consume(3, "orders")).as("the keys go on").hasSize(2);
     }
 }

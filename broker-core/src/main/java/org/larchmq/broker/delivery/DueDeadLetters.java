@@ -1,0 +1,41 @@
+package org.larchmq.broker.delivery;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.LongSupplier;
+
+/**
+ * Messages that have used up their attempts and wait to be copied to their dead-letter queue. One rollback can return
+ * gigabytes, and nobody else would be served while they are copied; so a batch takes a few megabytes, and the rest follows in
+ * order. Meanwhile nobody holds or gets them. After a restart they are given up when a consumer would get them. Shard thread
+ * only.
+ */
+final class DueDeadLetters {
+    private static final int BYTES_PER_BATCH = 2 << 20;
+
+    private final LongSupplier bytesOfNextBatch;
+    private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+
+    DueDeadLetters(LongSupplier bytesOfNextBatch) {
+        this.bytesOfNextBatch = bytesOfNextBatch;
+    }
+
+    /** Whether a message has to wait for its turn. */
+    boolean isBusy() {
+        return !waiting.isEmpty() || isBatchFull();
+    }
+
+    /** @param givingUp copies one message */
+    void add(Runnable givingUp) {
+        waiting.add(givingUp);
+    }
+
+    /** Copies what the next batch takes. Called in every cycle; the batch leads to another one. */
+    void goOn() {
+        while (!waiting.isEmpty() && !isBatchFull()) waiting.remove().run();
+    }
+
+    private boolean isBatchFull() {
+        return bytesOfNextBatch.getAsLong() > BYTES_PER_BATCH;
+    }
+}
