@@ -3,6 +3,7 @@ package org.larchmq.broker.delivery;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.LongSupplier;
+import org.larchmq.broker.state.Subscription;
 
 /**
  * Messages that have used up their attempts and wait to be copied to their dead-letter queue. One rollback can return
@@ -12,6 +13,8 @@ import java.util.function.LongSupplier;
  */
 final class DueDeadLetters {
     private static final int BYTES_PER_BATCH = 2 << 20;
+    /** More is copied at once for a subscription that may end before the turn comes, and take its messages with it. */
+    private static final int BYTES_BEFORE_AN_END = 16 << 20;
 
     private final LongSupplier bytesOfNextBatch;
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
@@ -20,8 +23,9 @@ final class DueDeadLetters {
         this.bytesOfNextBatch = bytesOfNextBatch;
     }
 
-    /** Whether a message has to wait for its turn. */
-    boolean isBusy() {
+    /** Whether a message of a subscription has to wait for its turn. */
+    boolean isBusy(Subscription of) {
+        if (of.endsWithItsConsumers()) return bytesOfNextBatch.getAsLong() > BYTES_BEFORE_AN_END;
         return !waiting.isEmpty() || isBatchFull();
     }
 

@@ -197,7 +197,7 @@ public final class Redeliveries {
         boolean isGivenUp = !isParked && isGivenUp(subscription, attempts, attempt.said);
         boolean isPutOff = isGivenUp
                 && !attempt.said.isDeadLetter()
-                && dispatcher.dueDeadLetters().isBusy();
+                && dispatcher.dueDeadLetters().isBusy(subscription);
         if (isGivenUp && !isPutOff && dispatcher.forwarder().hasRoomFor(message)) {
             giveUp(message, attempts, attempt);
             return;
@@ -323,7 +323,7 @@ public final class Redeliveries {
         boolean isParked = isParked(message, attempts);
         boolean isGivenUp = !isParked && isSpent(subscription, attempts);
         if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
-            if (dispatcher.dueDeadLetters().isBusy()) giveUpLater(message, attempts, Attempt.OF_A_BRANCH);
+            if (dispatcher.dueDeadLetters().isBusy(subscription)) giveUpLater(message, attempts, Attempt.OF_A_BRANCH);
             else giveUp(message, attempts, Attempt.OF_A_BRANCH);
             return;
         }

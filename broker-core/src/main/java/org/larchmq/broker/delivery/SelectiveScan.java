@@ -114,9 +114,9 @@ final class SelectiveScan {
         share = Math.max(READ_COST * LEAST_SHARE, budget / consumers);
     }
 
-    /** Whether somebody has had a message to look at in this turn. */
+    /** Whether somebody has had a message to look at in this turn, or a note of one that came back. */
     boolean hasLooked() {
-        return looks > 0;
+        return looks > 0 || consumers > 0 && budget < READ_COST * Math.max(MAX_LOOKS, consumers);
     }
 
     /** Whether somebody could have looked further in this turn. */

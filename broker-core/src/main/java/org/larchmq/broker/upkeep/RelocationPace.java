@@ -138,7 +138,7 @@ final class RelocationPace {
         boolean isUrgent = settled > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS);
         if (!log.acceptsMessages()) {
             // a full disk has little room for this, and nothing else makes room on it
-            return movedInRun == 0 && settled > segments(1) && oldestUnsettledBytes <= roomWhenFull(isUrgent);
+            return movedInRun == 0 && settled > segments(1) && oldestUnsettledBytes <= roomWhenFull(from, isUrgent);
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
         if (isUrgent) return true;
@@ -149,10 +149,14 @@ final class RelocationPace {
         return false;
     }
 
-    /** Bytes that the copy of a segment may take on a full disk. The segment is freed by the next checkpoint. */
-    private long roomWhenFull(boolean isUrgent) {
-        long usual = settings.reservedBytes() / PART_OF_RESERVE;
-        if (!isUrgent) return usual;
-        return Math.max(usual, log.usableBytes() - settings.reservedBytes() / PART_LEFT_OF_RESERVE);
+    /** Bytes that the copy of a segment may take on a full disk. */
+    private long roomWhenFull(long from, boolean isUrgent) {
+        long reserve = settings.reservedBytes();
+        long usual = reserve / PART_OF_RESERVE;
+        // the full disk may be a follower's, of which no more than the reserve is known
+        long spare = Math.max(0, Math.min(log.usableBytes(), reserve) - reserve / PART_LEFT_OF_RESERVE);
+        boolean mayFreeNothing = from != log.startOffset(); // an older segment may have to stay
+        if (mayFreeNothing) return isUrgent ? spare : Math.min(usual, spare);
+        return isUrgent ? Math.max(usual, spare) : usual;
     }
 }

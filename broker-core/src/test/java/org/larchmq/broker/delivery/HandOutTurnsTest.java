@@ -115,4 +115,31 @@ class HandOutTurnsTest {
         assertThat(last.isEmptyHanded()).isFalse();
         assertThat(steps).isLessThan(2_000);
     }
+
+    @Test
+    void aTurnEndsAlsoWhenConsumersOnlyGoThroughWhatCameBack() {
+        DeliveryFixture fixture = new DeliveryFixture();
+        Feed feed = fixture.dispatcher.feed(fixture.queue("q"));
+        long[] nanosToAsk = {0};
+        boolean[] isOpen = {true};
+        RecordingLink link = new RecordingLink() {
+            @Override
+            public boolean isWritable() {
+                fixture.clock.advanceNanos(nanosToAsk[0]);
+                return isOpen[0];
+            }
+        };
+        for (int i = 0; i < 400; i++) feed.attach(TestConsumer.of(i + 2, link, "n = " + i, 10));
+        fixture.send(feed.subscription(), 50);
+        isOpen[0] = false;
+        Consumer plain = fixture.consumer(feed.subscription(), "");
+        assertThat(fixture.redeliveries.giveBack(plain, 1, 50, false)).isEqualTo(50);
+        fixture.run();
+        isOpen[0] = true;
+        nanosToAsk[0] = 10 * MICRO;
+        long began = fixture.clock.nanoTime();
+        feed.consumerReady();
+        fixture.dispatcher.run();
+        assertThat(fixture.clock.nanoTime() - began).isLessThan(3 * MILLI);
+    }
 }

@@ -210,4 +210,22 @@ class DeadLettersTest {
                 code -> {});
         assertThat(consume(3, "orders")).as("the keys go on").hasSize(2);
     }
+
+    @Test
+    void whatASubscriberGivesUpJustBeforeItsSubscriptionEndsIsKept() {
+        int messages = 100;
+        client.subscribe(1, "prices", "", 0, "", 10 * messages, reply -> {});
+        for (int i = 1; i <= messages; i++) {
+            byte[] message = SimulatedClient.message(7, i, new byte[50_000], true, 4, 0);
+            client.send(client.handle(DestinationKind.TOPIC, "prices"), message, code -> {});
+            broker.run();
+        }
+        for (int attempt = 0; attempt < SimulatedBroker.MAX_DELIVERIES; attempt++) {
+            broker.run();
+            client.giveBack(true, reply -> {}, new long[] {1, 1L + attempt * messages, messages});
+        }
+        client.closeConsumer(1, Integer.MAX_VALUE, reply -> {});
+        broker.run();
+        assertThat(consume(2, "DLQ")).hasSize(messages);
+    }
 }

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLogSettings;
 
 /** When it is worth it to move what waits at the beginning of the log. */
 class RelocationPaceTest {
@@ -160,5 +161,22 @@ class RelocationPaceTest {
         assertThat(pace.isWorthIt(0, segment - 1)).isTrue();
         assertThat(pace.isWorthIt(0, segment)).isFalse();
         assertThat(pace.isWorthIt(store.log().endOffset(), 0)).isFalse();
+    }
+
+    @Test
+    void behindASegmentThatStaysNothingIsCopiedIntoTheLastOfTheReserve() {
+        var pace = new RelocationPace(
+                store.log(),
+                new CommitLogSettings(segment, 1 << 20, 1 << 16, segment, 1 << 18, 1 << 16, 1 << 16, 4),
+                clock::currentTimeMillis);
+        grow(4.5);
+        disk.capacity(0);
+        clock.advanceMillis(200);
+        assertThat(store.log().acceptsMessages()).isFalse();
+        pace.counted(0, 0, segment);
+        assertThat(pace.isWorthIt(segment, 0)).as("an empty one is passed").isTrue();
+        pace.counted(1, 1, segment);
+        assertThat(pace.isWorthIt(segment, 0)).isFalse();
+        assertThat(pace.isWorthIt(0, 0)).as("the oldest one makes room").isTrue();
     }
 }
