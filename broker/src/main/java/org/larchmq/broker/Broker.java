@@ -58,7 +58,6 @@ public final class Broker implements AutoCloseable {
     private final BrokerSettings settings;
     private final Storage storage;
     private final ClusterSettings cluster; // null for a broker that stands alone
-    private final String brokerId = UUID.randomUUID().toString();
     private final long startedNanos = System.nanoTime();
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final CompletableFuture<String> removed = new CompletableFuture<>();
@@ -76,6 +75,7 @@ public final class Broker implements AutoCloseable {
     };
     private boolean stoppedInOrder; // guarded by this
 
+    private String brokerId;
     private DataDirectory directory;
     private Future<Network> opening;
     private Network network;
@@ -176,6 +176,7 @@ public final class Broker implements AutoCloseable {
         checkpointThread = thread("larchmq-checkpoint");
         spaceThread = thread("larchmq-space");
         opening = flushThread.submit(() -> Network.open(settings)); // there is nothing to flush yet
+        brokerId = UUID.randomUUID().toString(); // the first of a JVM takes long, so the network starts beside it
         boolean isOnDisk = storage instanceof Storage.OnDisk;
         if (isOnDisk) awaitNetwork(); // a port in use is found before anything is made or recovered in a directory
         Disk disk = storage.openDisk();

@@ -32,8 +32,7 @@ final class ClientPorts implements AutoCloseable {
     }
 
     /** @throws BrokerStartException when an address cannot be taken, or other machines could reach what is not protected */
-    static ClientPorts open(BrokerSettings settings, EventLoopGroup loops)
-            throws BrokerStartException, InterruptedException {
+    static ClientPorts open(BrokerSettings settings, EventLoopGroup loops) throws BrokerStartException {
         check(settings);
         String plainHost = settings.plainHost();
         InetSocketAddress address =
@@ -85,7 +84,7 @@ final class ClientPorts implements AutoCloseable {
     }
 
     private static Listener listen(InetSocketAddress address, String setting, EventLoopGroup loops, TlsEnd end)
-            throws BrokerStartException, InterruptedException {
+            throws BrokerStartException {
         try {
             return Listener.bind(address, loops, end);
         } catch (IOException e) {
@@ -115,9 +114,10 @@ final class ClientPorts implements AutoCloseable {
         return tls == null ? -1 : tls.port();
     }
 
-    /** Ends the handshakes that are under way. The listeners are closed by who accepts on them. */
+    /** Gives the addresses up, unless the endpoint has done so, and ends the handshakes that are under way. */
     @Override
     public void close() {
+        for (Listener listener : listeners()) listener.close();
         if (tlsEnd != null) tlsEnd.close();
     }
 

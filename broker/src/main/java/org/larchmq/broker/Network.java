@@ -26,7 +26,7 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
     private static final Logger LOG = LoggerFactory.getLogger(Network.class);
 
     /** Takes the port. When it throws, nothing is left running. */
-    static Network open(BrokerSettings settings) throws BrokerStartException, InterruptedException {
+    static Network open(BrokerSettings settings) throws BrokerStartException {
         long memoryBytes = DirectMemory.shareOfClients(
                 Broker.directMemoryBytes(), settings.store().tailMemoryBytes());
         var loops = new MultiThreadIoEventLoopGroup(

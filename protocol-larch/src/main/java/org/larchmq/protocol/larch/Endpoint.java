@@ -102,7 +102,7 @@ public final class Endpoint implements AutoCloseable {
             tasks.executeEvery(this::closeSilent, every);
         }
         tasks.executeEvery(this::closeStuck, 1000);
-        for (Listener listener : listeners) listener.accept(() -> new ConnectionHandler(this));
+        for (Listener listener : listeners) listener.accept(() -> new ConnectionHandler(this), this::shardFailed);
     }
 
     /** Which client reconnects: one of another user, or with another secret, is another. */

@@ -3,24 +3,20 @@ package org.larchmq.protocol.net;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannelConfig;
-import io.netty.channel.socket.ServerSocketChannel;
-import io.netty.channel.socket.ServerSocketChannelConfig;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,90 +26,110 @@ import org.slf4j.LoggerFactory;
  * {@link #accept} wait in the operating system, which accepts them.
  */
 public final class Listener {
-    /** What is read of one connection in a turn of its loop. */
-    private static final int LARGEST_READ_BYTES = 256 * 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** The same with TLS, where the smallest records cost the most time for their size. */
-    private static final int LARGEST_ENCRYPTED_READ_BYTES = 32 * 1024;
+    private final ListeningSocket socket;
+    private final EventLoopGroup loops;
+    private final TlsEnd tls; // null without
+    private Channel channel; // guarded by this; null until connections are accepted
+    private boolean isClosed; // guarded by this
 
-    /** Connections that are accepted in a turn of the loop. */
-    private static final int ACCEPTED_AT_ONCE = 2;
-
-    private static final int WAITING_CONNECTIONS = 1024;
-
-    /** Output that may queue up when the socket is full. More would not arrive sooner, and fresh memory costs the loop time. */
-    private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(64 << 10, 128 << 10);
-
-    /** Unsent output that Linux may hold for a connection; it would take megabytes for a client that does not read. */
-    private static final long UNSENT_BYTES = 256 << 10;
-
-    private final Channel channel;
-    private final Connections connections;
-
-    private Listener(Channel channel, Connections connections) {
-        this.channel = channel;
-        this.connections = connections;
+    private Listener(ListeningSocket socket, EventLoopGroup loops, TlsEnd tls) {
+        this.socket = socket;
+        this.loops = loops;
+        this.tls = tls;
     }
 
     /**
      * @param tls what encrypts the connections; null for none
      * @throws IOException when the address cannot be taken
      */
-    public static Listener bind(InetSocketAddress address, EventLoopGroup loops, TlsEnd tls)
-            throws IOException, InterruptedException {
-        Connections connections = new Connections(loops, tls);
-        ServerSocketChannel channel =
-                Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-        ServerSocketChannelConfig config = channel.config();
-        config.setAutoRead(false);
-        config.setBacklog(WAITING_CONNECTIONS);
-        config.setReuseAddress(true);
-        config.setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTED_AT_ONCE));
-        channel.pipeline().addLast(connections);
-        throwFailure(loops.register(channel).await());
-        ChannelFuture bound = channel.bind(address).await();
-        if (!bound.isSuccess()) channel.close();
-        throwFailure(bound);
-        return new Listener(channel, connections);
-    }
-
-    private static void throwFailure(ChannelFuture done) throws IOException {
-        if (done.isSuccess()) return;
-        if (done.cause() instanceof IOException cause) throw cause;
-        throw new IOException(String.valueOf(done.cause().getMessage()), done.cause());
+    public static Listener bind(InetSocketAddress address, EventLoopGroup loops, TlsEnd tls) throws IOException {
+        return new Listener(ListeningSocket.bind(address), loops, tls);
     }
 
     /** Where it listens. */
     public int port() {
-        return ((InetSocketAddress) channel.localAddress()).getPort();
+        return socket.port();
     }
 
-    /** Accepts from now on. @param handlers makes one for each connection */
-    public void accept(Supplier<ChannelHandler> handlers) {
-        connections.handlers = handlers;
-        channel.config().setAutoRead(true);
+    /**
+     * Has a loop accept the connections that wait and all that come. Returns at once.
+     *
+     * @param handlers makes one for each connection
+     * @param failed   told on the loop when it cannot begin to accept
+     */
+    public void accept(Supplier<ChannelHandler> handlers, Consumer<Throwable> failed) {
+        EventLoop loop = loops.next();
+        new LoopTasks(loop, failed).execute(() -> register(loop, handlers));
     }
 
-    /** Accepts no more; returns when it is so or after a bounded wait. */
+    private synchronized void register(EventLoop loop, Supplier<ChannelHandler> handlers) {
+        if (isClosed) return;
+        channel = socket.toChannel();
+        new Connections(loops, tls, handlers).acceptOn(channel);
+        loop.register(channel).syncUninterruptibly(); // done on return, since this is the loop
+    }
+
+    /** Gives the address up; returns when it is so or after a bounded wait. A second call does nothing. */
     public void close() {
-        channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        Channel accepting;
+        synchronized (this) {
+            if (isClosed) return;
+            isClosed = true;
+            accepting = channel;
+        }
+        if (accepting == null) closeSocket();
+        else if (accepting.isRegistered()) accepting.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        else if (accepting.isOpen()) accepting.unsafe().closeForcibly();
+    }
+
+    private void closeSocket() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("Port {} was not closed cleanly", port(), e);
+        }
     }
 
     /** Takes the connections that the operating system has accepted. */
     private static final class Connections extends LastHandler {
-        private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+        /** What is read of one connection in a turn of its loop. */
+        private static final int LARGEST_READ_BYTES = 256 * 1024;
+
+        /** The same with TLS, where the smallest records cost the most time for their size. */
+        private static final int LARGEST_ENCRYPTED_READ_BYTES = 32 * 1024;
+
+        /** Connections that are accepted in a turn of the loop. */
+        private static final int ACCEPTED_AT_ONCE = 2;
+
+        /** Output that may queue up when the socket is full. More would not arrive sooner, and fresh memory costs the loop time. */
+        private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(64 << 10, 128 << 10);
+
+        /** Unsent output that Linux may hold for a connection; it would take megabytes for a client that does not read. */
+        private static final long UNSENT_BYTES = 256 << 10;
+
         private static final long PAUSE_MILLIS = 1_000;
 
         private final EventLoopGroup loops;
         private final TlsEnd tls; // null without
         private final RecvByteBufAllocator reads;
-        private volatile Supplier<ChannelHandler> handlers;
+        private final Supplier<ChannelHandler> handlers;
 
-        Connections(EventLoopGroup loops, TlsEnd tls) {
+        Connections(EventLoopGroup loops, TlsEnd tls, Supplier<ChannelHandler> handlers) {
+            this.handlers = handlers;
             this.loops = loops;
             this.tls = tls;
             int largest = tls == null ? LARGEST_READ_BYTES : LARGEST_ENCRYPTED_READ_BYTES;
             reads = new AdaptiveRecvByteBufAllocator(2048, 16 * 1024, largest).maxMessagesPerRead(1);
+        }
+
+        void acceptOn(Channel listening) {
+            listening
+                    .config()
+                    .setRecvByteBufAllocator(
+                            new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTED_AT_ONCE));
+            listening.pipeline().addLast(this);
         }
 
         @Override
