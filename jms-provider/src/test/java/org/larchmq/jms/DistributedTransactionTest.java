@@ -913,4 +913,36 @@ class DistributedTransactionTest {
         resource.commit(outer, true);
         assertThat(broker.status().unsettledMessages()).isZero();
     }
+
+    @Test
+    void theRollbackOfAnotherBranchLeavesAListenerItsMessage() throws Exception {
+        Xid orphan = prepareSend(connect().createXASession(), "orphan");
+        XASession session = connect().createXASession();
+        XAResource resource = session.getXAResource();
+        send(session, "in", "one");
+        CompletableFuture<Void> inHand = new CompletableFuture<>();
+        CompletableFuture<Void> recovered = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        session.createConsumer(session.createQueue("in")).setMessageListener(message -> {
+            try {
+                inHand.complete(null);
+                recovered.get(30, TimeUnit.SECONDS);
+                Xid xid = newXid();
+                resource.start(xid, XAResource.TMNOFLAGS);
+                send(session, "out", text(message));
+                resource.end(xid, XAResource.TMSUCCESS);
+                resource.commit(xid, true);
+                done.complete(null);
+            } catch (Exception e) {
+                done.completeExceptionally(e);
+            }
+        });
+        inHand.get(30, TimeUnit.SECONDS);
+        resource.rollback(orphan);
+        recovered.complete(null);
+        done.get(30, TimeUnit.SECONDS);
+        session.close();
+        assertThat(drain("out")).containsExactly("one");
+        assertThat(drain("in")).isEmpty();
+    }
 }

@@ -293,4 +293,47 @@ class TwoStoresTest {
             assertThat(ofA.receive(10_000)).isNotNull();
         }
     }
+
+    @Test
+    void aBranchWhosePrepareWasNotAnsweredIsRolledBackAtTheBroker() throws Exception {
+        Xid xid = new TestXid(new byte[] {4});
+        XAResource direct = new LarchXAConnectionFactory("tcp://localhost:" + first.port())
+                .createRecoveryResources()
+                .get(0);
+        try (XAConnection connection =
+                new LarchXAConnectionFactory("tcp://localhost:" + wire.port()).createXAConnection()) {
+            XASession session = connection.createXASession();
+            XAResource resource = session.getXAResource();
+            resource.start(xid, XAResource.TMNOFLAGS);
+            session.createProducer(session.createQueue("orders")).send(session.createTextMessage("one"));
+            resource.end(xid, XAResource.TMSUCCESS);
+            wire.loseAnswers();
+            CompletableFuture<Void> preparing = async(() -> resource.prepare(xid));
+            while (direct.recover(XAResource.TMSTARTRSCAN).length == 0 && !preparing.isDone()) Thread.onSpinWait();
+            wire.cut();
+            assertThat(failureOf(preparing))
+                    .isInstanceOfSatisfying(
+                            XAException.class, e -> assertThat(e.errorCode).isEqualTo(XAException.XAER_RMFAIL));
+            wire.heal();
+            resource.rollback(xid);
+            assertThat(direct.recover(XAResource.TMSTARTRSCAN)).isEmpty();
+        }
+    }
+
+    @Test
+    void recoveryDoesNotTakeAnotherStoresWordForABranch() throws Exception {
+        LarchXAConnectionFactory factory = new LarchXAConnectionFactory("tcp://localhost:" + wire.port());
+        try (XAConnection connection = factory.createXAConnection()) {
+            prepare(connection.createXASession(), new TestXid(new byte[] {5}));
+        }
+        XAResource resource = factory.createRecoveryResources().get(0);
+        Xid found = resource.recover(XAResource.TMSTARTRSCAN)[0];
+        wire.redirect(second.port());
+        assertThatThrownBy(() -> resource.commit(found, false))
+                .isInstanceOfSatisfying(
+                        XAException.class, e -> assertThat(e.errorCode).isEqualTo(XAException.XAER_RMFAIL));
+        wire.redirect(first.port());
+        resource.commit(found, false);
+        assertThat(messagesAt(first)).isEqualTo(1);
+    }
 }

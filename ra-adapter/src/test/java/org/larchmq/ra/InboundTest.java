@@ -8,6 +8,8 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,11 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
@@ -32,6 +37,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Audit;
+import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.embedded.EmbeddedLarchMQ;
 import org.larchmq.ra.inbound.EndpointActivation;
 import org.larchmq.ra.outbound.LarchManagedConnectionFactory;
@@ -479,6 +488,85 @@ class InboundTest {
         @Override
         public byte[] getBranchQualifier() {
             return new byte[] {1};
+        }
+    }
+
+    @Test
+    void aBeanThatOutlastsItsDeactivationEndsItsTransaction() throws Exception {
+        CountDownLatch mayReturn = new CountDownLatch(1);
+        LarchActivationSpec spec = queue("in");
+        spec.setUrl(broker.uri() + "?closeTimeout=1s");
+        TestBeans beans = new TestBeans(true, message -> {
+            TestServer.transactions().getTransaction().registerSynchronization(new Synchronization() {
+                @Override
+                public void beforeCompletion() {}
+
+                @Override
+                public void afterCompletion(int status) {
+                    processed.add(status == Status.STATUS_COMMITTED ? "committed" : "status " + status);
+                }
+            });
+            process(message);
+            mayReturn.await();
+        });
+        adapter.endpointActivation(beans, spec);
+        send("in", 1);
+        assertThat(take(1)).containsExactly("m0");
+        adapter.endpointDeactivation(beans, spec);
+        mayReturn.countDown();
+        assertThat(take(1)).containsExactly("committed");
+    }
+
+    @Test
+    void aBeanListensAgainWhenItsPermissionIsBack() throws Exception {
+        Rules access = new Rules();
+        broker.close();
+        broker = EmbeddedLarchMQ.builder()
+                .settings(settings -> settings.with(access))
+                .start();
+        LarchActivationSpec spec = queue("in");
+        spec.setUrl(broker.uri());
+        adapter.endpointActivation(new TestBeans(true, this::process), spec);
+        send("in", 1);
+        assertThat(take(1)).containsExactly("m0");
+        try (JMSContext context = broker.connectionFactory().createContext()) {
+            var witness = context.createConsumer(context.createQueue("other"));
+            access.rules = AccessRules.CLOSED;
+            assertThatThrownBy(() -> witness.receive(SECONDS * 1000)).hasMessageContaining("has ended a consumer");
+        }
+        access.rules = AccessRules.FRESH;
+        send("in", 1);
+        assertThat(take(1)).containsExactly("m0");
+    }
+
+    /** Lets everybody in, with rules that a test can change. */
+    private static final class Rules implements Access, Authenticator {
+        volatile AccessRules rules = AccessRules.FRESH;
+
+        @Override
+        public AccessRules rules() {
+            return rules;
+        }
+
+        @Override
+        public Audit audit() {
+            return event -> {};
+        }
+
+        @Override
+        public Access access() {
+            return this;
+        }
+
+        @Override
+        public CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
+            rules = change.apply(rules);
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletionStage<Boolean> authenticate(String user, String password) {
+            return CompletableFuture.completedFuture(true);
         }
     }
 }

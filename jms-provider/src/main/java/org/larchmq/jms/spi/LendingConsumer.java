@@ -24,6 +24,9 @@ public interface LendingConsumer extends ConnectionConsumer {
      */
     boolean lendNext(Session to) throws JMSException;
 
+    /** Whether the broker has ended this consumer, for example for want of a permission, so that no more messages come. */
+    boolean hasFailed();
+
     /**
      * Gives back what a session was lent and has not settled, with what {@code LarchMessages.onReturn} has said about it. Call it
      * from the session's listener, and only when its transaction can no longer commit: the message leaves that transaction.

@@ -37,6 +37,8 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     private final Redelivering redelivering;
     private final Server server;
     private MessageEndpoint endpoint;
+    private boolean isDelivering; // guarded by this
+    private boolean isClosed; // guarded by this
 
     /** @param resource null without transactions */
     EndpointSession(
@@ -106,13 +108,17 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
 
     @Override
     public void beforeDelivery() throws Exception {
-        if (endpoint == null) endpoint = endpoints.createEndpoint(resource);
+        setDelivering(true);
         boolean isPrepared = false;
         try {
+            if (endpoint == null) endpoint = endpoints.createEndpoint(resource);
             endpoint.beforeDelivery(ON_MESSAGE);
             isPrepared = true;
         } finally {
-            if (!isPrepared) discard();
+            if (!isPrepared) {
+                discard();
+                setDelivering(false);
+            }
         }
     }
 
@@ -157,18 +163,31 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
             LOG.log(Level.DEBUG, text, e); // the bean's exception says more
         } finally {
             if (!isReusable) discard();
+            setDelivering(false);
         }
+    }
+
+    private synchronized void setDelivering(boolean delivers) {
+        isDelivering = delivers;
+        if (isClosed && !delivers) discard();
     }
 
     private void discard() {
         MessageEndpoint old = endpoint;
         endpoint = null;
-        if (old != null) old.release();
+        try {
+            if (old != null) old.release();
+        } catch (RuntimeException e) { // from the server; it must not keep the activation from connecting again
+            LOG.log(Level.DEBUG, "An endpoint was not released cleanly", e);
+        }
     }
 
-    /** Waits for the bean, then lets it go. */
+    /** Waits for the bean, then lets it go. One that outlasts the wait is let go by its own thread, after its transaction. */
     void close() {
         Listening.quietly(session::close);
-        discard();
+        synchronized (this) {
+            isClosed = true;
+            if (!isDelivering) discard();
+        }
     }
 }

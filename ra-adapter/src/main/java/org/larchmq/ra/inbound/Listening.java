@@ -59,8 +59,10 @@ final class Listening {
         connection.start();
     }
 
+    /** Whether messages can still come: the connection lives, and the broker has not ended the consumer. */
     boolean isAlive() {
-        return ReusableConnection.of(connection).isAlive();
+        return ReusableConnection.of(connection).isAlive()
+                && !LendingConsumer.of(consumer).hasFailed();
     }
 
     /** Takes no more messages, waits for those that are being processed, and closes the connection. */

@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class Reconnector {
     private static final Logger LOG = LoggerFactory.getLogger(Reconnector.class);
 
-    /** So many brokers in a row may name another one. */
-    private static final int MOST_REDIRECTS = 3;
-
     private final LarchUri uri;
     private final ClientOptions options;
     private final Connector connector;
@@ -150,19 +147,13 @@ public final class Reconnector {
 
     /** Connects to a broker, or to the one that it names as the leader of its cluster. */
     private Transport connect(LarchUri.Address broker) throws JMSException {
-        LarchUri.Address at = broker;
-        for (int redirects = 0; ; redirects++) {
-            try {
-                Transport made = connector.connect(at);
-                brokers.named(made.welcome().cluster());
-                brokers.served(at);
-                return made;
-            } catch (Redirected elsewhere) {
-                if (redirects == MOST_REDIRECTS) throw elsewhere;
-                wasRedirected = true;
-                at = KnownBrokers.address(elsewhere.leader());
-            }
-        }
+        return Redirects.follow(broker, at -> {
+            if (at != broker) wasRedirected = true;
+            Transport made = connector.connect(at);
+            brokers.named(made.welcome().cluster());
+            brokers.served(at);
+            return made;
+        });
     }
 
     /** The cluster has other brokers now. Any thread. */

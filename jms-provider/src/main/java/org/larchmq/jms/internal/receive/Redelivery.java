@@ -55,13 +55,15 @@ public final class Redelivery {
     }
 
     /**
-     * Gives back everything that is not acknowledged, and what {@code alsoGivesBack} returns at the broker meanwhile.
+     * Gives back everything that is not acknowledged, and what {@code alsoGivesBack} returns at the broker meanwhile. A
+     * listener in another thread keeps a message that belongs to no branch yet.
      */
     public void returnAll(Link.Step alsoGivesBack) throws JMSException {
         returnAll(alsoGivesBack, false);
     }
 
-    private void returnAll(Link.Step alsoGivesBack, boolean mayKeepOtherKeys) throws JMSException {
+    /** @param isOwnUnit whether the session's own unit of work ends, and not a branch */
+    private void returnAll(Link.Step alsoGivesBack, boolean isOwnUnit) throws JMSException {
         setSuspended(true);
         Binding.Route route = binding.route();
         try {
@@ -69,7 +71,7 @@ public final class Redelivery {
                 Credits.revoke(route.transport(), credited(), timeoutMillis);
                 acknowledger.flush();
                 alsoGivesBack.run();
-                send(route.transport(), encodeAll(route, mayKeepOtherKeys));
+                send(route.transport(), encodeAll(route, isOwnUnit));
             });
             if (!done) forgetDelivered(route);
         } finally {
@@ -152,7 +154,7 @@ public final class Redelivery {
     }
 
     /** Encodes all messages with the new credit. Nothing is encoded when they have gone back with their transport. */
-    private ByteWriter encodeAll(Binding.Route route, boolean mayKeepOtherKeys) {
+    private ByteWriter encodeAll(Binding.Route route, boolean isOwnUnit) {
         ByteWriter frames = new ByteWriter(256);
         lock.lock();
         try {
@@ -160,11 +162,12 @@ public final class Redelivery {
             for (ConsumerInbox consumer : consumers) consumer.notes().encode(consumer.id(), frames);
             AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
             for (ConsumerInbox consumer : consumers) {
+                if (!isOwnUnit && isInNoBranchYet(consumer)) continue;
                 if (consumer.isTracked()) returnSeen(consumer, seen);
                 else handOverAgain(consumer);
             }
             seen.end();
-            boolean keepsOtherKeys = mayKeepOtherKeys && areKeysKnown();
+            boolean keepsOtherKeys = isOwnUnit && areKeysKnown();
             AckGroups unseen = AckGroups.begin(frames, FrameType.RETURN, 0, 0);
             for (ConsumerInbox consumer : consumers) {
                 if (!consumer.isTracked()) continue;
@@ -181,6 +184,12 @@ public final class Redelivery {
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean isInNoBranchYet(ConsumerInbox consumer) {
+        return ready.isBusyElsewhere(consumer)
+                && consumer.current() != null
+                && consumer.delivered().isEmpty();
     }
 
     /** Whether something was seen, and all of that has keys. */

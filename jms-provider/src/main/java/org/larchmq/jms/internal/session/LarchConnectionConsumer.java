@@ -85,7 +85,7 @@ final class LarchConnectionConsumer implements LendingConsumer {
                 hand(pool.getServerSession());
             } catch (Throwable e) { // top of the thread; and the pool belongs to an application
                 if (closed.getCount() == 0 || session.connection().link().end() != null) return;
-                boolean isEnded = session.parts().inbox().hasFailed(consumer);
+                boolean isEnded = hasFailed();
                 failed(JmsErrors.asException(e));
                 if (isEnded) return; // by the broker
             }
@@ -117,6 +117,11 @@ final class LarchConnectionConsumer implements LendingConsumer {
         if (target.parts().lent().add(consumer, loan.messages(), loan.cameOver())) return true;
         session.parts().redelivery().returnLoan(consumer, loan);
         throw JmsErrors.illegalState("the ServerSessionPool has a session that is closed");
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return session.parts().inbox().hasFailed(consumer);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.UUID;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -23,6 +24,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
     private final LarchUri.Address broker;
     private final XaElsewhere connections;
     private volatile Identity identity;
+    private volatile UUID scannedStore; // null before the first scan
 
     /** @param uri names one broker */
     public RecoveryXaResource(LarchUri uri, Dialer dialer) {
@@ -41,7 +43,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XAER_INVAL, "recover() does not take the flags " + flags);
         }
         if ((flags & TMSTARTRSCAN) == 0) return new Xid[0];
-        List<Xid> found = BranchRequests.scan(this::ask);
+        List<Xid> found = BranchRequests.scan(request -> ask(request, true));
         return found.toArray(Xid[]::new);
     }
 
@@ -67,8 +69,18 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
     }
 
     private Frames.Reply ask(Request request) throws XAException {
+        return ask(request, false);
+    }
+
+    /** Asks only the store that has listed the branches: another one would call a branch unknown that is still prepared. */
+    private Frames.Reply ask(Request request, boolean scans) throws XAException {
         try {
             return connections.over(broker, on -> {
+                UUID store = on.welcome().storeId();
+                if (scans) scannedStore = store;
+                if (scannedStore != null && !scannedStore.equals(store)) {
+                    throw new JMSException("the broker at " + broker + " has another store than at the last recover()");
+                }
                 learn(on);
                 return BranchRequests.call(on, request, uri.options().sendTimeoutMillis());
             });

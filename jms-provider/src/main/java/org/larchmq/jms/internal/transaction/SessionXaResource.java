@@ -69,6 +69,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
             work.begin(next);
             return null;
         }));
+        if (flags == TMJOIN) branches.joinBegins();
         current = next;
         last = branch;
         workingThread = Thread.currentThread().getId();
@@ -135,6 +136,14 @@ public final class SessionXaResource implements XAResource, StoreUser {
         if (isCurrent) current = null;
         if (flags == TMSUSPEND) suspended.put(branch, ending);
         if (flags == TMFAIL) abandonUnlessWorking(branch);
+        try {
+            tellEnd(ending, isCurrent, flags);
+        } finally {
+            if (ending.joins() && flags != TMSUSPEND) branches.joinEnds();
+        }
+    }
+
+    private void tellEnd(Association ending, boolean isCurrent, int flags) throws XAException {
         attempt(unanswered::settle);
         boolean isLate = ending.isOverdueHere();
         int how = flags == TMFAIL || isLate ? XaFrames.FAIL : flags == TMSUSPEND ? XaFrames.SUSPEND : 0;
@@ -147,7 +156,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         });
         if (how == 0 && !ending.joins()) return; // the request that ends the branch looks at the answer
         refuse(attempt(unanswered::settle));
-        if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "the time of branch " + branch + " is over");
+        if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "the time of branch " + ending.branch() + " is over");
     }
 
     private boolean isCurrent(BranchId branch) {
@@ -205,7 +214,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
             forgetUnprepared(branch);
             throw XaErrors.of(XAException.XA_RBCOMMFAIL, "branch " + branch + " is rolled back: " + lost);
         }
-        Frames.Reply reply = store.ask(BranchRequests.of(how, branch, isOwn ? flags | XaFrames.OWN : flags));
+        Frames.Reply reply = askToEnd(branch, BranchRequests.of(how, branch, isOwn ? flags | XaFrames.OWN : flags));
         if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
         boolean isAnswered =
                 unanswered.with(branch) != null && store.transport().end() == null;
@@ -215,6 +224,16 @@ public final class SessionXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XA_RBROLLBACK, "the broker has rolled back branch " + branch);
         }
         return BranchRequests.expectOk(reply);
+    }
+
+    /** Without an answer the branch may be prepared or committed: only the broker can tell from then on. */
+    private Frames.Reply askToEnd(BranchId branch, Request request) throws XAException {
+        try {
+            return store.ask(request);
+        } catch (XAException e) {
+            forgetUnprepared(branch);
+            throw e;
+        }
     }
 
     private void forgetUnprepared(BranchId branch) {
@@ -256,16 +275,16 @@ public final class SessionXaResource implements XAResource, StoreUser {
      * Rolls a branch back. A session that is free gets its messages again in order, before those that are here already.
      */
     private Frames.Reply rollBack(Request request) throws XAException {
-        boolean isFree;
-        synchronized (this) {
-            isFree = current == null && !session.isClosed() && store.transport().end() == null;
+        synchronized (this) { // no branch may start meanwhile: its messages would go back, too
+            if (current == null && !session.isClosed() && store.transport().end() == null) {
+                Frames.Reply[] reply = new Frames.Reply[1];
+                return attempt(() -> {
+                    session.giveBack(() -> reply[0] = store.askHere(request));
+                    return reply[0];
+                });
+            }
         }
-        if (!isFree) return store.ask(request);
-        Frames.Reply[] reply = new Frames.Reply[1];
-        return attempt(() -> {
-            session.giveBack(() -> reply[0] = store.askHere(request));
-            return reply[0];
-        });
+        return store.ask(request);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.larchmq.message.BranchId;
  */
 public final class XaBranches {
     private final Map<BranchId, Begun> unprepared = new HashMap<>();
+    private int joins;
     private Runnable whenNone;
 
     /** @param refusal why the broker has not begun the branch; null while it is not known to have refused */
@@ -38,11 +39,28 @@ public final class XaBranches {
         return begun.on.end() == null ? null : "its connection was lost before it was prepared";
     }
 
+    /** Counts a session that works for a branch of another: the end of its work needs the transport, too. */
+    synchronized void joinBegins() {
+        joins++;
+    }
+
+    void joinEnds() {
+        lessen(() -> joins--);
+    }
+
     void remove(BranchId branch) {
+        lessen(() -> unprepared.remove(branch));
+    }
+
+    private boolean isNoneLeft() {
+        return unprepared.isEmpty() && joins == 0;
+    }
+
+    private void lessen(Runnable change) {
         Runnable due = null;
         synchronized (this) {
-            unprepared.remove(branch);
-            if (unprepared.isEmpty()) {
+            change.run();
+            if (isNoneLeft()) {
                 due = whenNone;
                 whenNone = null;
             }
@@ -53,7 +71,7 @@ public final class XaBranches {
     /** Runs the action when no branch is left: at once, or in the thread that ends the last one. */
     public void whenNone(Runnable action) {
         synchronized (this) {
-            if (!unprepared.isEmpty()) {
+            if (!isNoneLeft()) {
                 whenNone = action;
                 return;
             }

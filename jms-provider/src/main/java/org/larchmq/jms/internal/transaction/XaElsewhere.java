@@ -6,6 +6,7 @@ import javax.transaction.xa.XAException;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.link.Dialer;
 import org.larchmq.jms.internal.link.Link;
+import org.larchmq.jms.internal.link.Redirects;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.net.TransportEvents;
 import org.larchmq.jms.internal.options.LarchUri;
@@ -37,7 +38,7 @@ final class XaElsewhere {
 
     /** Does work over a transport that is made for it. */
     <T> T over(LarchUri.Address broker, Link.Work<T> work) throws JMSException {
-        Transport made = dialer.dial(broker, "", TransportEvents.NONE, socket -> {});
+        Transport made = dial(broker);
         try {
             made.start();
             return work.on(made);
@@ -47,6 +48,11 @@ final class XaElsewhere {
                     .step(made::close)
                     .quietly(e -> LOG.debug("The connection to {} was not closed cleanly", broker, e));
         }
+    }
+
+    /** Connects to a broker, or to the one that it names as the leader of its cluster. */
+    private Transport dial(LarchUri.Address broker) throws JMSException {
+        return Redirects.follow(broker, at -> dialer.dial(at, "", TransportEvents.NONE, socket -> {}));
     }
 
     boolean hasOthers() {

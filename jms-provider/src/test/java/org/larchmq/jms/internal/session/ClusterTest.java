@@ -14,10 +14,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.larchmq.jms.LarchXAConnectionFactory;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
@@ -171,5 +174,18 @@ class ClusterTest {
         assertThatThrownBy(() -> LarchConnection.open(LarchUri.parse(a.plainUri(""))))
                 .isInstanceOfSatisfying(
                         JMSException.class, e -> assertThat(e.getErrorCode()).isEqualTo(ErrorCode.NOT_LEADER.text()));
+    }
+
+    private record Branch(int getFormatId, byte[] getGlobalTransactionId, byte[] getBranchQualifier) implements Xid {}
+
+    @Test
+    void recoveryGoesWhereTheLeaderIs() throws Exception {
+        a.follows(b);
+        b.answers(FrameType.XA_COMMIT);
+        XAResource resource = new LarchXAConnectionFactory(a.uri(""))
+                .createRecoveryResources()
+                .get(0);
+        resource.commit(new Branch(1, new byte[] {1}, new byte[] {1}), false);
+        b.expect(FrameType.XA_COMMIT);
     }
 }

@@ -82,4 +82,16 @@ class JoinedBranchTest {
         first.close();
         assertThat(receiving.core().transport().end()).isNotNull();
     }
+
+    @Test
+    void aJoinedConnectionThatIsClosedBeforeItsEndLeavesItsWork() throws Exception {
+        second.close();
+        sending.getXAResource().end(xid, XAResource.TMSUCCESS);
+        receiving.getXAResource().end(xid, XAResource.TMSUCCESS);
+        receiving.getXAResource().commit(xid, true);
+        assertThat(sending.core().transport().end()).isNotNull();
+        try (var consumer = receiving.createConsumer(receiving.createQueue("out"))) {
+            assertThat(consumer.receive(20_000).getBody(String.class)).isEqualTo("order");
+        }
+    }
 }
