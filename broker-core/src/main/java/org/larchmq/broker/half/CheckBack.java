@@ -35,6 +35,8 @@ final class CheckBack {
     /** Halves that are looked at per ms when nobody can be asked, so that millions of them keep nobody busy. */
     private static final int LOOKS_PER_MILLI = 10;
 
+    private static final long BUSY_PAUSE_MILLIS = 100;
+
     private final Foundation shard;
     private final HalfMessages halves;
     private final HalfSettings settings;
@@ -43,6 +45,7 @@ final class CheckBack {
     private final IntPredicate isOpen;
     private boolean timerRuns;
     private long timerEndsMillis;
+    private long putOff;
 
     /** @param isOpen whether a session of this number is open */
     CheckBack(Foundation shard, HalfSettings settings, Listeners listeners, Deciding deciding, IntPredicate isOpen) {
@@ -107,11 +110,18 @@ final class CheckBack {
         MessageId id = new MessageId(half.producerId(), half.sequence());
         Client client = listeners.ask(half.owner(), isSenderThere ? half.sender() : 0, id);
         if (client == null) {
-            halves.lookAgain(half, now + settings.checkAfterMillis() + halves.size() / LOOKS_PER_MILLI);
+            halves.lookAgain(half, now + putOffMillis(half));
             return;
         }
+        halves.sentBy(half, 0); // the sender has had its turn, and may be stuck
         halves.lookAgain(half, now + Math.max(settings.checkAfterMillis(), settings.executeTimeoutMillis()));
         ask(client, half, id, now >= executeEnds);
+    }
+
+    /** The time until the next look when nobody can be asked. Busy listeners will soon have time, but not for all at once. */
+    private long putOffMillis(Half half) {
+        if (!listeners.hasAny(half.owner())) return settings.checkAfterMillis() + halves.size() / LOOKS_PER_MILLI;
+        return BUSY_PAUSE_MILLIS + putOff++ % halves.size() / LOOKS_PER_MILLI;
     }
 
     private void ask(Client client, Half half, MessageId id, boolean isUrgent) {
@@ -123,6 +133,7 @@ final class CheckBack {
                 read = shard.log().read(each.physicalOffset(), each.entryBytes());
             } catch (StoreException e) {
                 if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+                listeners.answered(client, id); // it is not asked after all
                 deciding.decide(half, HalfOutcome.DEAD_LETTERED, DecidedBy.BROKER); // where the damage is reported
                 return;
             }

@@ -31,6 +31,7 @@ final class Listeners {
         Listener listener = listeners.computeIfAbsent(client, each -> new Listener());
         if (listener.owners.contains(owner)) return true;
         if (listener.owners.size() >= MOST_GROUPS) return false;
+        if (listener.owners.isEmpty()) listener.questions.clear(); // it has dropped what came while it did not listen
         listener.owners.add(owner);
         byOwner.computeIfAbsent(owner, each -> new ArrayDeque<>(1)).add(client);
         return true;
@@ -51,6 +52,11 @@ final class Listeners {
         for (long owner : Set.copyOf(listener.owners)) remove(owner, client);
         listeners.remove(client);
         return listener.questions;
+    }
+
+    /** Whether any client answers for a group and user, however busy it is. */
+    boolean hasAny(long owner) {
+        return byOwner.containsKey(owner);
     }
 
     /**

@@ -14,13 +14,15 @@ final class DelayedIndex {
 
     private static final int INDEX_BITS = 12;
     private static final int INDEX_MASK = (1 << INDEX_BITS) - 1;
+    /** Further messages with one id are found by their places only: a client that repeats ids must not fill the chains. */
+    private static final int SAME_ID_LIMIT = 4;
 
     private final List<DelayedRun> runs;
     private final IdHash hash = new IdHash();
     private final SlotIndex slots = new SlotIndex();
     /** Runs that are to be added, by number. */
     private final TreeMap<Integer, Ids> missing = new TreeMap<>();
-    /** Messages that are not found by id, since too many have the same one. */
+    /** Messages that are in no chain, since theirs was full. */
     private int hidden;
 
     /** The ids of a run lie between these: few runs have to be read for one of them. */
@@ -85,9 +87,19 @@ final class DelayedIndex {
 
     /** The message with an id at a place in the log, or {@link #NONE}. */
     int find(long producerId, long sequence, long physicalOffset) {
-        int slot = slots.first(hash.of(producerId, sequence));
-        while (slot != NONE && get(slot).physicalOffset() != physicalOffset) slot = slots.after(slot);
+        int slot = withHash(hash.of(producerId, sequence), physicalOffset);
+        if (slot == NONE) slot = withHash(hashOfPlace(physicalOffset), physicalOffset);
         return slot == NONE && (hidden > 0 || !missing.isEmpty()) ? at(physicalOffset) : slot;
+    }
+
+    private int withHash(int wanted, long physicalOffset) {
+        int slot = slots.first(wanted);
+        while (slot != NONE && get(slot).physicalOffset() != physicalOffset) slot = slots.after(slot);
+        return slot;
+    }
+
+    private int hashOfPlace(long physicalOffset) {
+        return hash.of(physicalOffset, Long.MIN_VALUE);
     }
 
     /** The message at a place in the log, or {@link #NONE}. Reads the runs that may have one: a single one, as a rule. */
@@ -104,7 +116,9 @@ final class DelayedIndex {
     // ---- changes
 
     void add(int slot, DelayedMessage message) {
-        if (!slots.add(slot, hash.of(message.producerId(), message.sequence()))) hidden++;
+        int ofId = hash.of(message.producerId(), message.sequence());
+        boolean isRepeated = slots.count(ofId) >= SAME_ID_LIMIT;
+        if (!slots.add(slot, isRepeated ? hashOfPlace(message.physicalOffset()) : ofId)) hidden++;
     }
 
     /** A run comes from a checkpoint, and is added later. */

@@ -113,6 +113,7 @@ final class HalfRows {
     /** The half is asked about at another time. @param checks answers so far that did not decide it */
     void checkAt(int slot, long atMillis, int checks) {
         rows(slot).putLong(at(slot) + HalfMessage.CHECK_AT, atMillis);
+        if (rows(slot).getShort(at(slot) + HalfMessage.CHECKS) == (short) checks) return; // no entry tells of it
         rows(slot).putShort(at(slot) + HalfMessage.CHECKS, (short) checks);
         changed.set(slot / ROWS);
     }

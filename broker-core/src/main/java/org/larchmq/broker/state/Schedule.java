@@ -198,7 +198,7 @@ public final class Schedule implements StatePart {
         for (DelayCancelled.Cancelled gone : entry.messages()) {
             DelayedMessage message = delayed.find(gone.producerId(), gone.sequence(), gone.physicalOffset());
             if (message != null) takeOut(message);
-            cancelled.add(gone.producerId(), gone.sequence());
+            remember(cancelled, gone.producerId(), gone.sequence());
         }
     }
 
@@ -209,13 +209,18 @@ public final class Schedule implements StatePart {
             DelayedMessage waited = delayed.find(message.dueMillis(), message.physicalOffset());
             if (waited != null) {
                 delayed.remove(waited);
-                cameDue.add(waited.producerId(), waited.sequence());
+                remember(cameDue, waited.producerId(), waited.sequence());
             }
             Destination destination = directory.find(message.destinationId());
             if (destination == null) continue;
             if (waited != null) destination.addDelayed(-1);
             queues.append(NewMessage.of(message), message.queueOffset());
         }
+    }
+
+    /** Remembers an id once, however often a client has used it. */
+    private static void remember(RememberedIds ids, long producerId, long sequence) {
+        if (!ids.contains(producerId, sequence)) ids.add(producerId, sequence);
     }
 
     void add(NewMessage message) {
@@ -236,7 +241,6 @@ public final class Schedule implements StatePart {
     /** The end of a destination, which the directory does not know any more. */
     void remove(Destination destination) {
         orphans += destination.delayedMessages();
-        nextToTidy = 0;
     }
 
     /** A broker took the log over after an unclean stop. */
@@ -256,17 +260,23 @@ public final class Schedule implements StatePart {
     /**
      * Does a piece of what keeps it small, and changes nothing that anybody sees.
      *
-     * @return whether there is more to do
+     * @return whether there is more to do at once; a few messages of ended destinations wait for later calls
      */
     public boolean tidy() {
-        if (orphans == 0) return delayed.tidy();
-        delayed.removeOfRun(Math.min(nextToTidy, delayed.runs()), message -> {
+        if (orphans > 0) removeOrphans(delayed.runs()); // those of temporary destinations are among the latest
+        if (orphans > 0) {
+            removeOrphans(Math.min(nextToTidy, delayed.runs()));
+            nextToTidy = nextToTidy < delayed.runs() ? nextToTidy + 1 : 0;
+        }
+        return orphans > delayed.size() / 16 || delayed.tidy();
+    }
+
+    private void removeOrphans(int run) {
+        delayed.removeOfRun(run, message -> {
             if (!isOrphan(message)) return false;
             countOut(message);
             return true;
         });
-        nextToTidy = nextToTidy < delayed.runs() ? nextToTidy + 1 : 0;
-        return true;
     }
 
     private boolean isOrphan(DelayedMessage message) {

@@ -72,6 +72,13 @@ final class SlotIndex {
         return withHash(next(slot), hash(slot));
     }
 
+    /** How many slots have a hash. */
+    int count(int hash) {
+        int count = 0;
+        for (int slot = first(hash); slot != NONE; slot = after(slot)) count++;
+        return count;
+    }
+
     private int withHash(int from, int hash) {
         int at = from;
         while (at != 0 && hash(at - 1) != hash) at = next(at - 1);

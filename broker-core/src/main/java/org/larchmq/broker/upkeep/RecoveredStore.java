@@ -22,8 +22,17 @@ public record RecoveredStore(
         ShardState state,
         Journal journal,
         StoreException damage) {
+    /** What a delayed message writes when it is due: its part of an entry, its row and its remembered id. */
+    private static final long BYTES_WHEN_DUE = 80;
+
     /** Has senders feel how full other disks are that must have the log, too; see {@link CommitLog#heedPressure}. */
     public void heedPressure(IntSupplier ofOthers) {
-        log.heedPressure(() -> queues.hasRoom() ? ofOthers.getAsInt() : CommitLog.REFUSING);
+        log.heedPressure(() -> queues.hasRoom() && hasRoomForDue() ? ofOthers.getAsInt() : CommitLog.REFUSING);
+    }
+
+    /** Messages that come due cannot be refused, and must leave the disk's reserve to consumers. */
+    private boolean hasRoomForDue() {
+        int delayed = state.schedule().size();
+        return delayed == 0 || log.usableBytes() - log.reservedBytes() >= BYTES_WHEN_DUE * delayed;
     }
 }

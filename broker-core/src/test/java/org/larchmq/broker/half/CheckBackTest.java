@@ -7,9 +7,12 @@ import static org.larchmq.broker.half.HalfFixture.GROUP;
 import static org.larchmq.broker.half.HalfFixture.MAX_CHECKS;
 import static org.larchmq.broker.half.HalfFixture.id;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.HalfEntry;
+import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -18,6 +21,7 @@ import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.upkeep.Filling;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageRef;
 
 /** Who is asked about a half that nobody has decided, when, and how often. */
 class CheckBackTest {
@@ -189,5 +193,38 @@ class CheckBackTest {
         test.decide(1, Knowledge.COMMITTED);
         test.broker.advance(6_000);
         assertThat(test.delivered()).isEmpty();
+    }
+
+    @Test
+    void aSenderThatIsSilentOrDoesNotKnowIsFollowedByOthers() {
+        for (Knowledge ofSender : new Knowledge[] {null, Knowledge.UNKNOWN}) {
+            test = new HalfFixture();
+            test.listen(test.sender, GROUP, ofSender);
+            List<HalfCheck> other = test.listen(member(), GROUP, Knowledge.COMMITTED);
+            test.prepare(1, 1);
+            timesOfQuestions(other, 5 * EXECUTE_TIMEOUT);
+            assertThat(test.delivered()).as("the sender says " + ofSender).containsExactly(1L);
+        }
+    }
+
+    @Test
+    void aBacklogIsAskedAboutAsFastAsItIsAnswered() {
+        SimulatedClient member = member();
+        List<HalfCheck> asked = test.listen(member, GROUP, null);
+        test.prepare(1_000, 1);
+        long now = test.clock.currentTimeMillis();
+        HalfTerms terms = new HalfTerms(0, 1, now, 0, now + CHECK_AFTER, GROUP, "alice");
+        for (int i = 0; i < 640; i++) {
+            byte[] bytes = HalfFixture.message(i);
+            MessageRef message = new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length);
+            test.broker.journal().append(new HalfEntry.HalfStored(test.orders, HalfEntry.NEW, null, terms, message));
+        }
+        test.sender.disconnect();
+        for (int millis = 0, answered = 0; millis < 4 * CHECK_AFTER; millis++) {
+            test.broker.advance(1);
+            if (answered == asked.size()) continue;
+            member.half(new Decide(GROUP, asked.get(answered++).half(), Knowledge.ROLLED_BACK, true), reply -> {});
+        }
+        assertThat(test.halves().size()).isZero();
     }
 }

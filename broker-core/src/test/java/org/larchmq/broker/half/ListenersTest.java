@@ -99,4 +99,13 @@ class ListenersTest {
         assertThat(listeners.add(-1, greedy)).isTrue();
         assertThat(ask(5)).isNull();
     }
+
+    @Test
+    void aClientThatListensAnewHasNoOpenQuestions() {
+        Client pooled = member(SHOP);
+        while (ask(SHOP) != null) {}
+        listeners.remove(SHOP, pooled);
+        listeners.add(SHOP, pooled);
+        assertThat(ask(SHOP)).isSameAs(pooled);
+    }
 }

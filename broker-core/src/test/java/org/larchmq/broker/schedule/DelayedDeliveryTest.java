@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -312,5 +313,20 @@ class DelayedDeliveryTest {
 
     private void discardCatalog() {
         new Catalog(disk, "catalog").discard();
+    }
+
+    @Test
+    void whatWasAcceptedHasRoomToComeDue() {
+        disk = new SimulatedDisk(2).capacity(16 << 20);
+        var store = new BrokerSettings.Store(
+                BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 1 << 20, 300, 1 << 20, 1 << 20);
+        broker = new SimulatedBroker(disk, clock, false, SimulatedBroker.SETTINGS.with(store));
+        connect();
+        for (long sequence = 0; broker.shard.log().acceptsMessages(); broker.advance(100)) {
+            for (int i = 0; i < 500; i++) send(++sequence, 3_600_000);
+        }
+        broker.advance(3_600_000);
+        for (int i = 0; i < 10; i++) broker.advance(500);
+        assertThat(broker.shard.state().schedule().size()).isZero();
     }
 }

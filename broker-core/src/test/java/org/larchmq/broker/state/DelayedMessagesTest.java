@@ -209,4 +209,14 @@ class DelayedMessagesTest {
         while (messages.size() > 0) messages.due(RUN, 512).forEach(messages::remove);
         assertThat(messages.withId(7, 7)).isNull();
     }
+
+    @Test
+    void messagesWithOneIdHideNobodyElses() {
+        for (int i = 0; i < 3 * RUN; i++) {
+            messages.add(new DelayedMessage(i, nextOffset += 8, 1_000 + i / 64, 7, 1, 0, 1, 4, false));
+        }
+        for (int i = 0; i < RUN; i++) messages.add(new DelayedMessage(i, nextOffset += 8, 5, i, 1, 0, 1, 4, false));
+        for (int i = 0; i < RUN; i++)
+            assertThat(messages.withId(5, i)).as("message %d", i).isNotNull();
+    }
 }

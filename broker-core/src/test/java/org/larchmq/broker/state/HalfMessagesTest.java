@@ -241,4 +241,12 @@ class HalfMessagesTest {
 
         assertThat(waiting()).hasSize(2);
     }
+
+    @Test
+    void lookingAgainIsNothingForACheckpoint() {
+        store(1, 1, 9);
+        shard.checkpoint();
+        halves.lookAgain(halves.find(PRODUCER, 1), 99);
+        assertThat(shard.checkpoint().keySet()).noneMatch(key -> key.section().equals(HalfRows.SECTION));
+    }
 }

@@ -163,4 +163,16 @@ class ScheduleTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + text + "'");
     }
+
+    @Test
+    void theEndOfATemporaryQueueDoesNotHaveTheWholeScheduleRead() {
+        for (int i = 1; i <= 20 * DelayedRun.MESSAGES; i++) delay(orders, i, 1_000_000);
+        Destination replies = shard.state.createTemporary(DestinationKind.TEMPORARY_QUEUE, "replies");
+        delay(replies, 0, 2_000_000);
+        shard.state.deleteTemporary(replies);
+        int steps = 0;
+        while (schedule.tidy()) steps++;
+        assertThat(steps).isLessThan(3);
+        assertThat(schedule.size()).isEqualTo(20 * DelayedRun.MESSAGES);
+    }
 }
