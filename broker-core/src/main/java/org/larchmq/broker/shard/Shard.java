@@ -1,6 +1,7 @@
 package org.larchmq.broker.shard;
 
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.larchmq.broker.access.AccessRules;
@@ -53,6 +54,7 @@ import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.Transactions;
 import org.larchmq.broker.upkeep.Checkpointer;
 import org.larchmq.broker.upkeep.CleanStop;
+import org.larchmq.broker.upkeep.GivenUpMessages;
 import org.larchmq.broker.upkeep.IdleHolders;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.broker.upkeep.Relocation;
@@ -189,6 +191,11 @@ public final class Shard {
         expiry.begin();
         backlogs.look();
         review.begin();
+    }
+
+    /** See {@link GivenUpMessages}. */
+    void settleGivenUp(NavigableMap<Long, Long> holes) {
+        new GivenUpMessages(core, holes).settle();
     }
 
     /** Where protocols come in. */

@@ -46,6 +46,7 @@ public final class ShardRuntime implements AutoCloseable {
                         cause -> shard().fail(cause));
         shard = new Shard(settings, store, checkpointer, leading.policy(), around, host);
         scrub = new Scrub(store, around.loop(), around.clock(), settings.store().scrubRateBytes());
+        scrub.onHoles(shard::settleGivenUp);
         around.loop().execute(shard::begin);
     }
 

@@ -1,6 +1,8 @@
 package org.larchmq.broker.state;
 
+import java.util.List;
 import org.larchmq.broker.journal.AckList;
+import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry;
 import org.larchmq.broker.journal.SettlementEntry.DeliveryReserved;
@@ -126,6 +128,7 @@ final class Cursors {
     void epochStarted(boolean afterCleanStop) {
         for (Destination destination : directory.all()) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+                skipSettled(destination, priority);
                 Lane lane = destination.lane(priority);
                 if (lane == null) continue;
                 if (!afterCleanStop) lane.volatileLostBelow(lane.logged().endOffset());
@@ -137,5 +140,19 @@ final class Cursors {
             }
             directory.markChanged(destination);
         }
+    }
+
+    /** Leaves out places that are settled although repair has given up their messages: a new message there would be lost. */
+    private void skipSettled(Destination destination, int priority) {
+        long known = queues.nextPlace(destination.id(), priority);
+        long end = known;
+        for (Subscription subscription : destination.subscriptions()) {
+            Cursor cursor = subscription.loggedIfAny(priority);
+            if (cursor == null) continue;
+            while (cursor.firstSettledFrom(end) != Long.MAX_VALUE) {
+                end = cursor.firstUnsettledFrom(cursor.firstSettledFrom(end));
+            }
+        }
+        if (end > known) queues.fillUpTo(List.of(new FirstOffset(destination.id(), priority, end)));
     }
 }

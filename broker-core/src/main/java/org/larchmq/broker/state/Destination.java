@@ -9,6 +9,9 @@ import org.larchmq.message.DestinationKind;
 
 /** A queue or topic: up to ten lanes (one per JMS priority in use) and the subscriptions on them. Shard thread only. */
 public final class Destination {
+    /** With its id, the name of a queue that stands in for a destination whose name repair has given up. */
+    public static final String STAND_IN_PREFIX = "lost-";
+
     /** JMS priorities 0 to 9. */
     public static final int PRIORITIES = 10;
 

@@ -81,7 +81,7 @@ public final class ShardState implements StateMachine {
 
     @Override
     public void apply(long physicalOffset, int entryBytes, Entry entry) { // the most frequent ones first
-        if (entry instanceof MessageEntry.MessageStored stored) messages.store(physicalOffset, entryBytes, stored);
+        if (entry instanceof MessageEntry.MessageStored stored) store(physicalOffset, entryBytes, stored);
         else if (entry instanceof SettlementEntry settlement) cursors.apply(settlement);
         else if (entry instanceof MessageEntry message) messages.apply(physicalOffset, entryBytes, message);
         else if (entry instanceof ForwardEntry forward) forwards.apply(physicalOffset, entryBytes, forward);
@@ -93,6 +93,11 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof ShardEntry shard) apply(shard);
         else if (entry instanceof SettingEntry setting) settings.apply(setting);
         else throw noRule(entry);
+    }
+
+    private void store(long physicalOffset, int entryBytes, MessageEntry.MessageStored stored) {
+        if (stored.transactionId() == 0) topology.standInIfLost(stored.destinationId());
+        messages.store(physicalOffset, entryBytes, stored);
     }
 
     /** Says that a class of entry was added to its family, and not where that family is applied. */

@@ -91,6 +91,14 @@ final class Topology implements StatePart {
         return add(new Destination(id, kind, name));
     }
 
+    /**
+     * Makes a queue for the messages of a destination whose own entry repair has given up. No other cause leaves a stored
+     * message without its destination, unless that was temporary.
+     */
+    void standInIfLost(int id) {
+        if (id > 0 && directory.find(id) == null) add(id, DestinationKind.QUEUE, Destination.STAND_IN_PREFIX + id);
+    }
+
     Destination add(Destination destination) {
         directory.add(destination);
         if (!destination.isTopic()) {

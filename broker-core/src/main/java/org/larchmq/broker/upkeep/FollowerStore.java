@@ -8,6 +8,7 @@ import org.larchmq.broker.journal.ShardEntry;
 import org.larchmq.broker.journal.ShardEntry.SnapshotPart;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HeadComparison;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.UncommittedRows;
@@ -205,6 +206,7 @@ public final class FollowerStore {
             applyRest();
             if (fromLogAlone) complete();
             else reportMissing(store.state().emptyPlaces());
+            store.state().destinations().forEach(FollowerStore::reportStandIn);
             store.journal().startEpoch(epoch);
             store.state().recovered();
             log.write();
@@ -232,5 +234,15 @@ public final class FollowerStore {
         LOG.error(
                 "LMQ110 {} messages are not in the log any more, their entries were damaged. Of these, unsettled ones are lost.",
                 missing);
+    }
+
+    private static void reportStandIn(Destination destination) {
+        String name = destination.name();
+        if (!name.startsWith(Destination.STAND_IN_PREFIX)
+                || !name.equals(Destination.STAND_IN_PREFIX + destination.id())) return;
+        LOG.error(
+                "LMQ127 Repair has given up the name of a destination, and its messages are in {}. Remedy: move them with"
+                        + " larchmq message move, and delete that queue",
+                destination);
     }
 }

@@ -1,8 +1,10 @@
 package org.larchmq.broker.upkeep;
 
+import java.util.NavigableMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.RatePace;
@@ -31,6 +33,7 @@ public final class Scrub implements Runnable {
     private final AtomicLong damages = new AtomicLong();
     private volatile String stage;
     private Mender mender; // null for a broker that stands alone
+    private Consumer<NavigableMap<Long, Long>> givenUp; // null for a broker that does not lead
 
     /** @param rateBytes per second; 0 for never */
     public Scrub(RecoveredStore store, ShardLoop loop, Clock clock, long rateBytes) {
@@ -52,6 +55,11 @@ public final class Scrub implements Runnable {
         mender = replicas;
     }
 
+    /** Names who is told, on the shard's loop, where repair has left holes; to be called before {@link #run}. */
+    public void onHoles(Consumer<NavigableMap<Long, Long>> listener) {
+        givenUp = listener;
+    }
+
     public boolean isOn() {
         return rateBytes > 0;
     }
@@ -70,7 +78,9 @@ public final class Scrub implements Runnable {
         };
         stage = "running";
         try {
-            long logBytes = store.log().scrub().run(counted, fault -> loop.execute(() -> report(fault)));
+            LogScrub log = store.log().scrub();
+            long logBytes = log.run(counted, fault -> loop.execute(() -> report(fault)));
+            if (givenUp != null && !log.holes().isEmpty()) loop.execute(() -> givenUp.accept(log.holes()));
             long pages = store.queues().scrub().run(counted, pageId -> loop.execute(() -> judge(pageId)));
             loop.execute(() -> finished(logBytes, pages));
         } catch (CancellationException | RejectedExecutionException stopped) {

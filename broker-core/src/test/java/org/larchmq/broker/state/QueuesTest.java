@@ -54,9 +54,9 @@ class QueuesTest {
     }
 
     @Test
-    void aMessageToNobodyKnownChangesNothing() {
+    void aMessageToAnEndedDestinationChangesNothing() {
         long before = shard.logEnd();
-        shard.apply(new MessageStored().set(99, 0, 0, false, null, shard.message(4)));
+        shard.apply(new MessageStored().set(-99, 0, 0, false, null, shard.message(4)));
         shard.apply(new MessageMoved(99, 99, 0, false, null, null, null, 0, shard.message(4)));
         assertThat(state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd()).isGreaterThan(before);
         assertThat(state.nextQueueOffset(99, 4)).isZero();

@@ -12,10 +12,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLogSettings;
+import org.larchmq.store.log.LogRepair;
 import org.larchmq.store.queue.Row;
 import org.slf4j.LoggerFactory;
 
@@ -115,5 +119,49 @@ class ScrubTest {
 
     private List<String> said() {
         return seen.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void aMessageSentAfterARepairDoesNotGetASettledPlace() {
+        storeAndSettleHalf();
+        for (int i = 4; i < places.length; i++) disk.flipBit(FIRST_SEGMENT, (places[i] + 70) * 8);
+        new Catalog(disk, "catalog").discard();
+        repair();
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        client.send(client.queue("orders"), SimulatedClient.message(8, 1, new byte[100], true, 4, 0), code -> {});
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 5, reply -> {});
+        broker.run();
+        assertThat(client.deliveries).hasSize(1);
+    }
+
+    @Test
+    void wholeMessagesOutliveTheEntryThatMadeTheirQueue() {
+        storeAndSettleHalf();
+        for (long at = 64; at < places[0]; at += 8) disk.flipBit(FIRST_SEGMENT, at * 8);
+        new Catalog(disk, "catalog").discard();
+        repair();
+        assertThat(SimulatedBroker.on(disk, clock).shard.state().find(false, "lost-1"))
+                .extracting(Destination::unsettledMessages)
+                .isEqualTo(5L);
+    }
+
+    @Test
+    void aMessageThatRepairGaveUpWaitsNoMore() {
+        storeAndSettleHalf();
+        disk.flipBit(FIRST_SEGMENT, (places[7] + 70) * 8);
+        repair();
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        assertThat(broker.shard.state().find(false, "orders").unsettledMessages())
+                .isEqualTo(4);
+        SimulatedClient client = broker.connect();
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 5, reply -> {});
+        broker.run();
+        assertThat(client.deliveries).hasSize(4);
+    }
+
+    private void repair() {
+        LogRepair.repair(disk, "commitlog", CommitLogSettings.withSegmentSize(1 << 20, 1L << 30), 0, lost -> {});
     }
 }

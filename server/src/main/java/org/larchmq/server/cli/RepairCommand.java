@@ -14,6 +14,7 @@ import org.larchmq.store.log.RepairReport.LostRange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -33,6 +34,9 @@ final class RepairCommand implements Callable<Integer> {
     @Mixin
     private SettingOptions settings;
 
+    @Option(names = "--accept-loss", description = "Repair the log of a cluster's broker, when no other broker has it.")
+    private boolean acceptLoss;
+
     @Override
     public Integer call() {
         long segmentSizeBytes = settings.load()
@@ -40,6 +44,12 @@ final class RepairCommand implements Callable<Integer> {
                 .store()
                 .segmentSizeBytes();
         try (StoppedStore store = StoppedStore.lock(data.existing())) {
+            if (store.isMember() && !acceptLoss) {
+                throw new CommandException(
+                        ExitCodes.FAILED,
+                        "this broker belongs to a cluster, whose other brokers have what a repair would give up. Remedy: start"
+                                + " it, and they mend its log; if no other broker has the log, repeat this command with --accept-loss");
+            }
             CommitLogSettings sizes = sizes(store.disk(), segmentSizeBytes);
             RepairReport report;
             try (ReadProgress progress = store.progress()) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.CatalogContents;
@@ -63,6 +64,11 @@ final class StoppedStore implements AutoCloseable {
 
     Disk disk() {
         return disk;
+    }
+
+    /** Whether the directory is that of a cluster's broker. */
+    boolean isMember() {
+        return Directory.isMember(disk);
     }
 
     /** Shows how far the reading of the whole log has got. */

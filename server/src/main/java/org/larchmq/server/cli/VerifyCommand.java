@@ -33,11 +33,11 @@ final class VerifyCommand implements Callable<Integer> {
             try (ReadProgress progress = store.progress()) {
                 report = LogVerifier.verify(store.disk(), DataDirectory.COMMIT_LOG, progress::read);
             }
-            return report(report);
+            return report(report, store.isMember());
         }
     }
 
-    private int report(VerifyReport report) {
+    private int report(VerifyReport report, boolean isMember) {
         PrintWriter out = spec.commandLine().getOut();
         for (Fault fault : report.faults()) {
             out.println("damage: %s [file=%s position=%d physicalOffset=%d bytes=%d]"
@@ -53,14 +53,15 @@ final class VerifyCommand implements Callable<Integer> {
                         report.entries(),
                         report.validBytes(),
                         report.endOffset(),
-                        verdict(report.faults().size())));
+                        verdict(report.faults().size(), isMember)));
         return report.faults().isEmpty() ? ExitCodes.OK : ExitCodes.DAMAGED;
     }
 
-    private String verdict(int faults) {
+    private String verdict(int faults, boolean isMember) {
         if (faults == 0) return "no damage";
-        return faults + (faults == 1 ? " range is" : " ranges are")
-                + " damaged. Remedy: restore a backup, or accept the" + " loss with: larchmq repair --data "
-                + data.directory();
+        String remedy = isMember
+                ? "start this broker, and the others of its cluster mend its log"
+                : "restore a backup, or accept the loss with: larchmq repair --data " + data.directory();
+        return faults + (faults == 1 ? " range is" : " ranges are") + " damaged. Remedy: " + remedy;
     }
 }

@@ -194,4 +194,14 @@ class LarchCommandTest {
         commandLine.setErr(new PrintWriter(err, true));
         return commandLine.execute(arguments);
     }
+
+    @Test
+    void theLogOfAMemberIsRepairedOnlyWhenTheLossIsAccepted() throws IOException {
+        Files.createDirectories(directory.resolve("commitlog"));
+        Files.createFile(Files.createDirectories(directory.resolve("cluster")).resolve("quorum"));
+        assertThat(execute("repair", "--data", directory.toString())).isEqualTo(ExitCodes.FAILED);
+        assertThat(err.toString()).contains("belongs to a cluster", "--accept-loss");
+        assertThat(execute("repair", "--data", directory.toString(), "--accept-loss"))
+                .isZero();
+    }
 }

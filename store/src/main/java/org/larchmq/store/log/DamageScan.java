@@ -3,7 +3,7 @@ package org.larchmq.store.log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds every range of a log that is not a valid entry although valid ones follow or a known flush covers it. */
+/** Finds every range of a log that is not a valid entry although it had been flushed, by the rule of {@link LogRecovery}. */
 final class DamageScan {
     private final SegmentFiles files;
     private final LogScanner scanner;
@@ -12,6 +12,8 @@ final class DamageScan {
     private final List<Damage> damages = new ArrayList<>();
     private long entries;
     private long validBytes;
+    /** Everything below is proven to have been flushed. */
+    private long flushed;
 
     DamageScan(SegmentFiles files, LogScanner scanner, String where) {
         this.files = files;
@@ -29,17 +31,27 @@ final class DamageScan {
 
     record Result(long entries, long validBytes, long endOffset, List<Damage> damages) {}
 
-    /** Scans everything. Bad bytes that nothing follows are damage only below {@code knownFlushed}. */
+    /** Scans everything. Bad bytes are damage below {@code knownFlushed}, and where a later entry says that they were flushed. */
     Result run(long knownFlushed) {
         long end = 0;
+        flushed = knownFlushed;
         Segment[] segments = files.all();
         for (int i = 0; i < segments.length; i++) {
             Segment segment = segments[i];
             boolean more = i + 1 < segments.length && hasEntries(segments, i + 1);
-            boolean gap = i > 0 && segments[i - 1].endOffset() != segment.baseOffset() && (more || hasEntry(segment));
-            if (gap) addMissing(segments[i - 1].endOffset(), segment.baseOffset());
+            long expected = i == 0 ? segment.baseOffset() : segments[i - 1].endOffset();
+            boolean gap = expected != segment.baseOffset() && (more || expected < knownFlushed || hasEntry(segment));
+            if (gap) addMissing(expected, segment.baseOffset());
             end = Math.max(end, scan(segment, more, knownFlushed));
         }
+        if (segments.length > 0 && files.last().endOffset() < knownFlushed) {
+            long filesEnd = files.last().endOffset();
+            long smallest = SegmentHeader.HEADER_BYTES + EntryFormat.HEADER_BYTES;
+            addMissing(filesEnd, Math.max(knownFlushed, filesEnd + smallest));
+        }
+        // recovery cuts a torn tail; holes in it would make parts of a batch count, such as a commit without its
+        // messages
+        damages.removeIf(damage -> files.afterEntry(damage.from()) >= flushed);
         return new Result(entries, validBytes, end, List.copyOf(damages));
     }
 
@@ -54,7 +66,10 @@ final class DamageScan {
         while (offset < segment.endOffset()) {
             if (scanner.isEntry(segment, offset)) {
                 if (scanner.type() > 0) entries++;
-                if (scanner.type() != EntryFormat.HOLE) scanner.expectEpochFrom(scanner.epoch());
+                if (scanner.type() != EntryFormat.HOLE) {
+                    scanner.expectEpochFrom(scanner.epoch());
+                    flushed = Math.max(flushed, scanner.flushedOffset());
+                }
                 int aligned = EntryFormat.aligned(scanner.sizeBytes());
                 validBytes += aligned;
                 offset += aligned;
@@ -91,6 +106,7 @@ final class DamageScan {
 
     /** Adds a gap in pieces that a segment can have: one file could not stand for many missing ones. */
     private void addMissing(long from, long to) {
+        flushed = Math.max(flushed, to); // a crash does not take a file away
         for (long at = from; at < to; at += SegmentHeader.LARGEST_SEGMENT_BYTES) {
             long pieceEnd = Math.min(to, at + SegmentHeader.LARGEST_SEGMENT_BYTES);
             damages.add(new Damage(null, where + "/" + Segment.fileName(at), at, pieceEnd, true));

@@ -51,14 +51,18 @@ public final class LogRepair {
             var ranges =
                     new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory)).run(knownFlushed);
             for (DamageScan.Damage damage : ranges.damages()) {
-                giveUp(files, damage, checksum, beforeGivingUp.andThen(lost::add));
+                giveUp(files, damage, knownFlushedOffset, checksum, beforeGivingUp.andThen(lost::add));
             }
         }
         return new RepairReport(List.copyOf(lost));
     }
 
     private static void giveUp(
-            SegmentFiles files, DamageScan.Damage damage, EntryChecksum checksum, Consumer<LostRange> lost) {
+            SegmentFiles files,
+            DamageScan.Damage damage,
+            long checkpoint,
+            EntryChecksum checksum,
+            Consumer<LostRange> lost) {
         Segment segment = damage.segment() != null
                 ? damage.segment()
                 : files.createMissing(damage.from(), damage.to() - damage.from());
@@ -67,7 +71,13 @@ public final class LogRepair {
         long from = Math.max(damage.from(), segment.firstEntryOffset());
         if (damage.to() - from >= EntryFormat.HEADER_BYTES) {
             lost.accept(new LostRange(segment.path(), from - segment.baseOffset(), from, damage.to() - from));
-            writeHole(segment, from, damage.to(), checksum);
+            long to = damage.to();
+            if (checkpoint - from >= EntryFormat.HEADER_BYTES && to - checkpoint >= EntryFormat.HEADER_BYTES) {
+                writeHole(segment, checkpoint, to, checksum); // recovery begins there, and needs an entry
+                segment.force(true);
+                to = checkpoint;
+            }
+            writeHole(segment, from, to, checksum);
         }
         segment.force(true);
         if (damage.segment() == null) segment.close();

@@ -1,6 +1,8 @@
 package org.larchmq.store.log;
 
 import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.StoreException;
@@ -21,6 +23,7 @@ public final class LogScrub {
     private ReadPace pace;
     private Consumer<VerifyReport.Fault> report;
     private LogScanner scanner;
+    private final NavigableMap<Long, Long> holes = new TreeMap<>();
     private long checkedBytes;
 
     /** @param end the physicalOffset after the last entry to check */
@@ -49,6 +52,11 @@ public final class LogScrub {
         this.checkedBytes = 0;
         for (Segment segment = nextFrom(0); segment != null; segment = nextFrom(segment.endOffset())) check(segment);
         return checkedBytes;
+    }
+
+    /** The ranges that repair has given up, as far as {@link #run} has read: where each begins and ends. */
+    public NavigableMap<Long, Long> holes() {
+        return holes;
     }
 
     /** Finds the next segment to check, at or after an offset; null when there is none. */
@@ -84,6 +92,7 @@ public final class LogScrub {
         while (offset < stop) {
             if (scanner.isEntry(segment, offset)) {
                 int sizeBytes = scanner.sizeBytes();
+                if (scanner.type() == EntryFormat.HOLE) holes.put(offset, offset + sizeBytes);
                 if (scanner.type() == EntryFormat.FILLER) checkFiller(segment, offset, sizeBytes);
                 offset += EntryFormat.aligned(sizeBytes);
                 checkedBytes += EntryFormat.aligned(sizeBytes);

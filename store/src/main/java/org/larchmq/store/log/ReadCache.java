@@ -59,11 +59,19 @@ final class ReadCache {
             if (range != null && range.holds(offset, needed)) return verified(use(range), offset, sizeBytes);
         }
         Segment segment = files.find(offset);
-        if (segment == null) {
-            throw new IllegalArgumentException("no segment holds physicalOffset " + offset);
-        }
+        if (segment == null) throw notInFiles(offset);
         if (needed > rangeBytes) return readOversized(segment, offset, sizeBytes);
         return verified(use(load(segment, offset, needed, writtenOffset)), offset, sizeBytes);
+    }
+
+    /** A start does not notice that the oldest files are missing, for example after an incomplete copy. */
+    private RuntimeException notInFiles(long offset) {
+        Segment[] all = files.all();
+        if (all.length == 0 || offset < 0 || offset >= all[0].baseOffset()) {
+            return new IllegalArgumentException("no segment holds physicalOffset " + offset);
+        }
+        String detail = "the file with physicalOffset " + offset + ", before this one, is missing";
+        return new StoreException(StoreError.DAMAGED_ENTRY, all[0].file(), StoreException.NO_OFFSET, detail, null);
     }
 
     /** Forgets what was read. Must be called after the end of the log was taken back. */

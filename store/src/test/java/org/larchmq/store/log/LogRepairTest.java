@@ -198,4 +198,42 @@ class LogRepairTest {
     private static void flip(SimulatedDisk disk, long physicalOffset, int bit) {
         disk.flipBit(file(physicalOffset), physicalOffset % SEGMENT_BYTES * 8 + bit);
     }
+
+    @Test
+    void aLogIsReadFromACheckpointInsideWhatWasGivenUp() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        List<Long> offsets = closedLog(disk);
+        long checkpoint = offsets.get(40);
+        flip(disk, offsets.get(39) + 50, 0);
+        flip(disk, checkpoint + 50, 0);
+        LogRepair.repair(disk, "commitlog", LogFixture.SMALL, checkpoint, lost -> {});
+        assertThat(LogFixture.recover(LogFixture.create(disk), checkpoint)).startsWith(41L);
+    }
+
+    @Test
+    void aMissingLastFileIsFoundAndGivenUp() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        List<Long> offsets = closedLog(disk);
+        long base = offsets.get(MESSAGES - 1) / SEGMENT_BYTES * SEGMENT_BYTES;
+        disk.delete(file(base));
+        assertThat(LogVerifier.verify(disk, "commitlog").faults()).isNotEmpty();
+        assertThat(repair(disk).lost()).isNotEmpty();
+        assertThat(recovered(disk))
+                .hasSize((int) offsets.stream().filter(at -> at < base).count());
+    }
+
+    @Test
+    void aBatchThatWasTornInItsMiddleIsLeftToRecovery() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        CommitLog log = LogFixture.open(disk);
+        LogFixture.appendFlushed(log, 0, 10);
+        long torn = LogFixture.append(log, 10, 100);
+        LogFixture.append(log, 11, 100);
+        log.write();
+        SimulatedDisk restarted = disk.afterProcessDeath();
+        flip(restarted, torn + 50, 0);
+        assertThat(LogVerifier.verify(restarted, "commitlog").faults()).isEmpty();
+        assertThat(repair(restarted).lost()).isEmpty();
+        assertThat(recovered(restarted)).hasSize(10);
+    }
 }

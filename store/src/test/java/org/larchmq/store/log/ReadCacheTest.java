@@ -94,11 +94,18 @@ class ReadCacheTest {
     }
 
     @Test
-    void anOffsetThatNoSegmentHoldsIsTheCallersFault() {
+    void anOffsetAfterTheLastSegmentIsTheCallersFault() {
+        ReadCache cache = filled(1);
+        assertThatThrownBy(() -> cache.read(files.last().endOffset() + 64, 1040, end))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void anEntryOfAMissingFirstFileIsDamaged() {
         ReadCache cache = filled(1);
         read(cache, 1500);
         files.deleteFirst(1, false);
-        assertThatThrownBy(() -> read(cache, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> read(cache, 0)).hasMessageContainingAll("DAMAGED_ENTRY", "is missing");
         read(cache, 1501);
     }
 
