@@ -363,4 +363,23 @@ class EndpointTest {
         body.skip(16);
         return body.getUnsignedByte();
     }
+
+    @Test
+    void connectionsThatNeverLogInKeepNobodyOut() throws Exception {
+        RawClient[] silent = new RawClient[6];
+        for (int i = 0; i < silent.length; i++) silent[i] = new RawClient(broker.port());
+        try {
+            RawClient.loggedIn(broker.port()).close();
+        } finally {
+            for (RawClient each : silent) each.close();
+        }
+    }
+
+    @Test
+    void aUserNameBringsNoLineBreakIntoTheRefusalThatIsLogged() throws Exception {
+        try (RawClient client = new RawClient(broker.port())) {
+            client.hello("", "x\n2030-01-01 00:00:00.000 ERROR Broker [main] forged", "wrong");
+            assertThat(client.read().fatal()).doesNotContain("\n");
+        }
+    }
 }

@@ -7,6 +7,7 @@ import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -315,7 +316,11 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void reschedule(int requestId, ScheduleRequest request) {
         long before = begin();
-        scheduling.run(client, requestId, request);
+        boolean copies = request instanceof ScheduleRequest.Move; // the whole message, so it counts as a send
+        Answer.Refused tooFast = copies ? destinations.guard().whyTooFast() : null;
+        if (tooFast != null) client.output().answered(requestId, tooFast);
+        else scheduling.run(client, requestId, request);
+        if (copies && tooFast == null) destinations.guard().charge(1, (int) (log.endOffset() - before));
         end(before);
     }
 

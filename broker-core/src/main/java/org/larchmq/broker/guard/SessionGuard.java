@@ -157,8 +157,8 @@ public final class SessionGuard {
         pause(account.aheadMillis());
     }
 
-    /** The request that has caused a pause is taken whole, so that a large transaction is possible at any rate. */
-    private Answer.Refused whyTooFast() {
+    /** Null when the user is within its rates. The request that has caused a pause is taken whole, so that a large transaction is possible at any rate. */
+    public Answer.Refused whyTooFast() {
         if (isPaused || !account.hasRate() || account.aheadMillis() <= MAX_AHEAD_MILLIS) return null;
         return overLimit(
                 account.rates(),

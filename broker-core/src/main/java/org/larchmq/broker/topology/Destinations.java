@@ -54,6 +54,11 @@ public final class Destinations {
      */
     public boolean declare(boolean isTopic, String name) {
         if (state.find(isTopic, Names.checkName(name)) != null) return false;
+        if (TemporaryDestinations.isReserved(name)) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "'" + name + "' is a name for temporary destinations; choose another one");
+        }
         checkCount();
         create(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
         return true;

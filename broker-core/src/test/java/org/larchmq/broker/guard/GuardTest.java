@@ -285,4 +285,19 @@ class GuardTest {
                 .as("bytes per message")
                 .isZero();
     }
+
+    @Test
+    void movingADelayedMessageCountsAgainstTheRate() {
+        SimulatedClient sender = broker.connectAs("alice");
+        int queue = sender.queue("q");
+        long due = clock.currentTimeMillis() + 3_600_000;
+        byte[] delayed = SimulatedClient.message(7, 1, new byte[50_000], true, 4, 0, null, due);
+        broker.receipt(then -> sender.send(queue, delayed, then));
+        SimulatedClient alice = aliceWith(UserLimit.BYTES_PER_SECOND, 1_000);
+        broker.answer(then -> alice.admin("schedule move ID:7-1 " + (due + 1), then));
+        broker.advance(500);
+        assertThat(broker.answer(then -> alice.admin("schedule move ID:7-1 " + (due + 2), then))
+                        .code())
+                .isEqualTo(ErrorCode.LIMIT_REACHED);
+    }
 }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -104,5 +105,16 @@ class TemporaryDestinationsTest {
                         other.opensItself().send(handle, SimulatedClient.message(7, 1, new byte[1], true, 4, 0), then)))
                 .isEqualTo(ErrorCode.INVALID_DESTINATION);
         assertThat(other.sendFailures).last().asString().contains("does not exist any more");
+    }
+
+    @Test
+    void itsNameCannotBeDeclaredWhileItsOwnerReconnects() {
+        SimulatedClient earlier = broker.connect();
+        String name = make(earlier).name();
+        earlier.disconnect();
+        broker.run();
+        assertThatThrownBy(() -> broker.administer(shard -> shard.changes().create(false, name)))
+                .hasMessageContaining("temporary destinations");
+        assertThat(restore(broker.connectAgain(earlier), QUEUE, name).code()).isEqualTo(ErrorCode.OK);
     }
 }

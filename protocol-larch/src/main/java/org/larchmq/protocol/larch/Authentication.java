@@ -7,9 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Mechanism;
+import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.WrongPasswords;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.message.ErrorCode;
@@ -45,7 +47,7 @@ final class Authentication {
         caller = origin.caller(user.isEmpty() ? certified : user, logins.isNetworkTrusted());
         if (!certified.isEmpty() && certified.equals(caller.user())) accept("certificate");
         else if (user.isEmpty()) check("", "anonymous");
-        else if (logins.wrongPasswords().isBlocked(caller, System.nanoTime()))
+        else if (isCounted() && logins.wrongPasswords().isBlocked(caller, System.nanoTime()))
             throw refusal(ErrorCode.LIMIT_REACHED, WrongPasswords.TOO_MANY);
         else if (!password.isEmpty()) chosen(Mechanism.PLAIN + " " + password);
         else connection.challenge(String.join(",", offered()), this::chosen);
@@ -82,6 +84,10 @@ final class Authentication {
     }
 
     private void checked(Boolean isRight, Throwable failure, String how) {
+        // a remembered password is answered at once, so a caller that does not wait has learnt that its guess was wrong
+        boolean isUnanswered = failure != null || !connection.isLoggingIn();
+        if (isUnanswered && !Boolean.TRUE.equals(isRight) && isCounted())
+            logins.wrongPasswords().mayTell(caller, false, System.nanoTime());
         if (!connection.isLoggingIn()) return;
         Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
         if (reason instanceof RejectedExecutionException) throw refusal(ErrorCode.LIMIT_REACHED, reason.getMessage());
@@ -92,11 +98,21 @@ final class Authentication {
     }
 
     private void require(boolean isRight) {
-        // all programs of this machine share its address, and one with an old password must not lock the others out
-        boolean isCounted = !caller.user().isEmpty() && !origin.address().isLoopbackAddress();
-        if (isCounted && !logins.wrongPasswords().mayTell(caller, isRight, System.nanoTime()))
+        if (isCounted() && !logins.wrongPasswords().mayTell(caller, isRight, System.nanoTime()))
             throw refusal(ErrorCode.LIMIT_REACHED, WrongPasswords.TOO_MANY);
         if (!isRight) throw refusal(ErrorCode.AUTHENTICATION, whyNot());
+    }
+
+    /**
+     * Whether wrong passwords count. All programs of this machine share its address, and one with an old password must not lock
+     * the others out; but where the machine is not trusted, a proxy for strangers may be among them.
+     */
+    private boolean isCounted() {
+        if (caller.user().isEmpty()) return false;
+        if (!origin.address().isLoopbackAddress()) return true;
+        Access access = authenticator.access();
+        if (caller.user().equals(Caller.OWNER) || access == Access.UNRESTRICTED) return false;
+        return access.rules().role(Role.LOOPBACK).grants().isEmpty();
     }
 
     private String whyNot() {

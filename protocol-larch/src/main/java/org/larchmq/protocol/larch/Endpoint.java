@@ -3,6 +3,8 @@ package org.larchmq.protocol.larch;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.Epoll;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +45,9 @@ public final class Endpoint implements AutoCloseable {
     private final LoginDelays loginDelays = new LoginDelays();
     private final AtomicInteger open = new AtomicInteger();
     private final Set<ConnectionHandler> connections = ConcurrentHashMap.newKeySet();
+    /** Connections that have not logged in, the oldest first. */
+    private final Set<ConnectionHandler> newcomers = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final Map<Reconnecting, ConnectionHandler> connectionIds = new ConcurrentHashMap<>();
     private final ConnectionMemory memory;
     private final Turns turns;
@@ -162,19 +167,33 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** Counts a connection in; false when there are too many. */
+    /** Counts a connection in; false when there are too many that have logged in. */
     boolean opened(ConnectionHandler connection) {
-        if (open.incrementAndGet() > maxConnections) {
+        if (open.incrementAndGet() > maxConnections && !dropOldestNewcomer()) {
             open.decrementAndGet();
             if (!saidThatFull) LOG.warn("LMQ211 A connection is refused: {}", connectionLimitText());
             saidThatFull = true;
             return false;
         }
         connections.add(connection);
+        newcomers.add(connection);
+        return true;
+    }
+
+    /** Makes room, so that strangers cannot keep clients out; false when all have logged in. */
+    private boolean dropOldestNewcomer() {
+        ConnectionHandler oldest;
+        synchronized (newcomers) {
+            if (newcomers.isEmpty()) return false;
+            oldest = newcomers.iterator().next();
+            newcomers.remove(oldest);
+        }
+        oldest.close();
         return true;
     }
 
     void closed(ConnectionHandler connection, long connectionId) {
+        newcomers.remove(connection);
         int left = open.decrementAndGet();
         if (saidThatFull && left < maxConnections - maxConnections / 10) {
             saidThatFull = false;
@@ -186,6 +205,7 @@ public final class Endpoint implements AutoCloseable {
 
     /** Returns the connection that the same client, of the same user, had before; null when there is none. */
     ConnectionHandler takeConnectionId(long connectionId, ConnectionHandler connection) {
+        newcomers.remove(connection);
         if (connectionId == 0) return null;
         return connectionIds.put(new Reconnecting(connection.identity(), connectionId), connection);
     }

@@ -107,9 +107,7 @@ public final class Logins {
     public Caller byPassword(Caller from, String user, String password) {
         Caller caller = as(user, from);
         boolean isBlocked = wrongPasswords.isBlocked(caller, nanoTime.getAsLong());
-        boolean isRight = !isBlocked
-                && !user.isEmpty()
-                && Node.await(authenticator.authenticate(user, password).toCompletableFuture());
+        boolean isRight = !isBlocked && !user.isEmpty() && isRight(caller, password);
         if (isBlocked || !wrongPasswords.mayTell(caller, isRight, nanoTime.getAsLong())) {
             throw refused(
                     caller,
@@ -124,6 +122,17 @@ public final class Logins {
                             "check both, or ask an administrator for a new password"));
         }
         return caller;
+    }
+
+    /** Counts a check that fails as a wrong password: a remembered one would have been answered at once. */
+    private boolean isRight(Caller caller, String password) {
+        try {
+            return Node.await(
+                    authenticator.authenticate(caller.user(), password).toCompletableFuture());
+        } catch (RuntimeException e) {
+            wrongPasswords.mayTell(caller, false, nanoTime.getAsLong());
+            throw e;
+        }
     }
 
     /** @throws AdminException UNAUTHENTICATED */

@@ -237,4 +237,12 @@ class SecuredClientsTest {
             }
         }
     }
+
+    @Test
+    void wrongPasswordsCountOnLoopbackWhenThatIsNotTrusted() {
+        for (int i = 0; i < 10; i++) refusal(server.uri(), "alice", "wrong" + i);
+        assertThatThrownBy(() -> server.connect("alice", AUTO).close())
+                .hasMessageContaining("too many wrong passwords");
+        server.connect("bob", AUTO).close();
+    }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
@@ -171,5 +172,25 @@ class SecuredTlsTest {
             for (Socket socket : halfOpen) socket.close();
         }
         alice().close();
+    }
+
+    @Test
+    void guessesWhoseAnswerIsNotAwaitedCountToo() throws Exception {
+        String slow = ScramVerifier.of("right", 2_000_000).text();
+        server.change(rules -> rules.withUser("slow", user -> user.withVerifier(slow)));
+        for (int i = 0; i < 10; i++) {
+            String guess = "PLAIN guess" + i;
+            try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", server.broker.port()))) {
+                peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
+                peer.read(FrameType.CHALLENGE);
+                peer.write(FrameType.AUTH, out -> out.putShortString(guess));
+            }
+        }
+        SecuredBroker.await(() -> {
+            try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", server.broker.port()))) {
+                peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
+                return peer.read().type() == FrameType.FATAL;
+            }
+        });
     }
 }
