@@ -20,6 +20,9 @@ import org.larchmq.store.io.StoreException;
  * where they are. Shard thread only.
  */
 public final class MessageChanges {
+    /** In place of a position: later messages must not overtake one that has found no room. */
+    private static final String NO_ROOM = "no-room";
+
     /** Messages that one request changes, and bytes of them: a fraction of a turn of the shard. */
     public static final int MOST_MESSAGES = 100;
 
@@ -64,6 +67,11 @@ public final class MessageChanges {
      * @throws ProtocolException when nothing can be done: the queue, or the one that messages are to go to, is not there
      */
     public Step run(Request request, String from, int most) {
+        if (from.equals(NO_ROOM)) {
+            throw new ProtocolException(
+                    ErrorCode.DISK_FULL,
+                    "the disk of the data directory has no room for further copies; free some space, then repeat it");
+        }
         // positions mean nothing in another queue that has got the name since
         String prefix = Listings.find(state, false, request.queue).id() + "/";
         if (from.contains("/") && !from.startsWith(prefix)) {
@@ -135,8 +143,10 @@ public final class MessageChanges {
                 if (wasThere) changed++;
             } catch (StoreException e) {
                 if (!e.error().isPassing()) throw e;
-                if (failed++ == 0) why = e.getMessage();
+                return new Step(NO_ROOM, changed, held, failed + 1, e.getMessage());
             } catch (ProtocolException e) {
+                if (e.code() == ErrorCode.DISK_FULL)
+                    return new Step(NO_ROOM, changed, held, failed + 1, e.getMessage());
                 if (failed++ == 0) why = e.getMessage();
             }
         }

@@ -13,6 +13,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
@@ -106,7 +107,8 @@ public final class Forwarder {
     public Trail trailOf(Trail known, int sentTo, Destination holder) {
         if (known != null || sentTo == holder.id()) return known;
         Destination from = state.destination(sentTo);
-        return from == null ? null : new Trail(from.kind(), from.name(), "", UNDECIDED, "", 0, 0, "", 0);
+        if (from == null) return new Trail(DestinationKind.QUEUE, "(deleted)", "", UNDECIDED, "", 0, 0, "", 0);
+        return new Trail(from.kind(), from.name(), "", UNDECIDED, "", 0, 0, "", 0);
     }
 
     private Trail trailOf(WaitingMessage message, StoredPayload stored) {

@@ -25,6 +25,15 @@ public final class ExpiredMessages {
         return redeliveryRules.keepsExpired(destination);
     }
 
+    /** Whether an expired message goes to a queue: not for a subscription that would never have got it. */
+    public boolean isKept(WaitingMessage message, Dispatcher dispatcher) {
+        Destination from = message.subscription().destination();
+        if (!areKept(from)) return false;
+        if (!from.isTopic()) return true;
+        HandOver handOver = dispatcher.feed(message.subscription()).handOver();
+        return handOver.isFor(from.lane(message.priority()), message.queueOffset(), message.inMemory());
+    }
+
     /**
      * Puts an expired message that nobody holds into the queue for such.
      *

@@ -79,6 +79,14 @@ final class HandOver {
         return true;
     }
 
+    /** Loads a message of a topic, and says whether it is for this subscription at all. */
+    boolean isFor(Lane lane, long offset, boolean inMemory) {
+        if (!message.loadRow(lane, offset, inMemory)) return false;
+        message.load(lane, offset, inMemory);
+        if (!inMemory && message.wasDelayedBefore(subscription.beganAt())) return false;
+        return filter == null || isWanted(handouts.deliveryCount(lane.priority(), offset, inMemory));
+    }
+
     /** Most messages in memory were asked about before they were kept. */
     private boolean isWanted(int deliveryCount) {
         String publisher = filter.asksForPublisher() ? message.publisher() : null;
@@ -120,8 +128,8 @@ final class HandOver {
     }
 
     private void expire(Lane lane, long offset, boolean inMemory) {
-        if (dispatcher.expired().areKept(lane.destination())) {
-            WaitingMessage expired = new WaitingMessage(subscription, lane.priority(), offset, inMemory);
+        WaitingMessage expired = new WaitingMessage(subscription, lane.priority(), offset, inMemory);
+        if (dispatcher.expired().isKept(expired, dispatcher)) {
             dispatcher.expired().keepOrWait(expired, dispatcher);
         } else {
             lane.destination().count(Traffic.Event.EXPIRED, 1);

@@ -32,8 +32,8 @@ public final class KeyOrder<C extends Taker> {
     /** Messages that may be passed over, all keys together. */
     public static final int MOST_PASSED_OVER = 1_000_000;
 
-    /** After so long a parked key is looked at again: its message may have expired, or somebody has deleted it. */
-    private static final long LOOK_AT_PARKED_MILLIS = 10_000;
+    /** After so long a key that rests is looked at again: its message may have expired, or somebody has deleted it. */
+    private static final long LOOK_AGAIN_MILLIS = 10_000;
 
     private final Turns turns;
     private final KeyTable<C> keys = new KeyTable<>();
@@ -268,17 +268,17 @@ public final class KeyOrder<C extends Taker> {
     }
 
     private void rest(Key<C> key, long place, long untilMillis) {
+        if (key.restsUntilMillis == 0 || place < key.restsFor) key.restsFor = place;
         key.restsUntilMillis = untilMillis;
-        key.restsFor = place;
-        resting.lookAt(key, untilMillis == PARKED ? 0 : untilMillis);
+        resting.lookAt(key, 0); // and from then on now and again, since its message may be removed
         turns.restBegins();
     }
 
     /** Ends the back-offs that have passed. Returns when the next one does, {@link Long#MAX_VALUE} for never. */
     public long endRests(long nowMillis) {
         for (Key<C> key = resting.poll(nowMillis); key != null; key = resting.poll(nowMillis)) {
-            if (key.restsUntilMillis == PARKED && !turns.isSettled(key.restsFor)) {
-                resting.lookAt(key, nowMillis + LOOK_AT_PARKED_MILLIS);
+            if (key.restsUntilMillis > nowMillis && !turns.isSettled(key.restsFor)) {
+                resting.lookAt(key, Math.min(key.restsUntilMillis, nowMillis + LOOK_AGAIN_MILLIS));
             } else {
                 key.restsUntilMillis = 0;
                 goOn(key);

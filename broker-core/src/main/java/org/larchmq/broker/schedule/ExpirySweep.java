@@ -219,13 +219,7 @@ public final class ExpirySweep {
             return;
         }
         bytesLeft -= message.bytes().limit(); // it may have to be copied
-        for (Subscription subscription : lane.destination().subscriptions()) {
-            if (dispatcher.isAvailable(subscription, lane.priority(), next, true)) {
-                expire(subscription, lane.priority());
-            } else if (!subscription.inMemory(lane.priority()).isSettled(next)) {
-                earliest = nowMillis; // a consumer has it
-            }
-        }
+        expireForAll(lane, message.bytes().limit());
     }
 
     private void lookInLog(Lane lane) {
@@ -249,21 +243,33 @@ public final class ExpirySweep {
             earliest = Math.min(earliest, expiration);
             return;
         }
+        expireForAll(lane, row.sizeBytes());
+    }
+
+    /** Has the message go to the queue for such, or settles it, for each subscription. Every copy counts against the step. */
+    private void expireForAll(Lane lane, int bytes) {
         for (Subscription subscription : lane.destination().subscriptions()) {
-            int priority = lane.priority();
-            if (dispatcher.isAvailable(subscription, priority, next, false)) expire(subscription, priority);
-            else if (!subscription.logged(priority).isSettled(next)) earliest = nowMillis; // a consumer has it
+            WaitingMessage message = new WaitingMessage(subscription, lane.priority(), next, inMemory);
+            if (message.cursor().isSettled(next)) continue;
+            if (!dispatcher.isAvailable(subscription, lane.priority(), next, inMemory)) {
+                earliest = nowMillis; // a consumer has it
+            } else if (!dispatcher.expired().isKept(message, dispatcher)) {
+                settle(subscription, lane.priority());
+            } else if (keep(message) && (bytesLeft -= bytes) <= 0) {
+                next--; // the other subscriptions have their turn in the next step
+                return;
+            }
         }
     }
 
-    /** It goes to the queue for such, or is settled. */
-    private void expire(Subscription subscription, int priority) {
-        if (dispatcher.expired().areKept(subscription.destination())) {
-            WaitingMessage message = new WaitingMessage(subscription, priority, next, inMemory);
-            if (!dispatcher.expired().keep(message)) earliest = nowMillis; // it is looked at again
-            cycle.schedule();
-            return;
-        }
+    private boolean keep(WaitingMessage message) {
+        boolean isKept = dispatcher.expired().keep(message);
+        if (!isKept) earliest = nowMillis; // it is looked at again
+        cycle.schedule();
+        return isKept;
+    }
+
+    private void settle(Subscription subscription, int priority) {
         subscription.destination().count(Traffic.Event.EXPIRED, 1);
         settled++;
         if (inMemory) {

@@ -20,6 +20,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLog;
 
 class MessageChangesTest {
     private static final int SHARED = SimulatedClient.DURABLE | SimulatedClient.SHARED;
@@ -246,5 +247,21 @@ class MessageChangesTest {
 
         send(DestinationKind.QUEUE, "orders", 1, true, 4);
         assertThat(change("redrive\t9\tbegin\torders\t").get("why")).contains("was not given up");
+    }
+
+    @Test
+    void whatFoundNoRoomIsNotOvertaken() {
+        send(DestinationKind.QUEUE, "orders", 3, true, 4);
+        client.queue("archive");
+        broker.shard.log().heedPressure(() -> CommitLog.REFUSING);
+        String next = change("move\t1\tbegin\torders\tarchive").get("next");
+        broker.shard.log().heedPressure(() -> 0);
+        ask("change move\t100\t" + next + "\torders\tarchive");
+        change("move\t100\tbegin\torders\tarchive");
+        client.consume(1, DestinationKind.QUEUE, "archive", "", 10, reply -> {});
+        broker.run();
+        assertThat(client.deliveries)
+                .extracting(SimulatedClient.Delivery::messageSequence)
+                .containsExactly(1L, 2L, 3L);
     }
 }

@@ -227,4 +227,21 @@ class CheckBackTest {
         }
         assertThat(test.halves().size()).isZero();
     }
+
+    @Test
+    void anUndecidedHalfWhoseQueueIsGoneSurvivesAMove() {
+        SimulatedClient member = member();
+        test.listen(member, GROUP, Knowledge.UNKNOWN);
+        long expiration = test.clock.currentTimeMillis() + 5_000;
+        byte[] message = SimulatedClient.message(HalfFixture.PRODUCER, 1, new byte[1], true, 4, expiration);
+        test.broker.answer(then -> test.sender.prepareHalf(GROUP, test.orders, List.of(message), then));
+        test.sender.disconnect();
+        for (int i = 0; i < 100; i++) test.broker.advance(CHECK_AFTER);
+        test.broker.administer(admin -> admin.changes().delete(false, "orders", false));
+        member.queue("archive");
+        test.broker.answer(then -> member.admin("change move\t9\tbegin\tDLQ\tarchive", then));
+        member.consume(1, DestinationKind.QUEUE, "archive", "", 10, reply -> {});
+        test.broker.run();
+        assertThat(member.deliveries).hasSize(1);
+    }
 }

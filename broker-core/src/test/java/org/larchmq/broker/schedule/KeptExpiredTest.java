@@ -110,4 +110,42 @@ class KeptExpiredTest {
         assertKept();
         assertThat(receive("orders")).isEmpty();
     }
+
+    @Test
+    void aStepCopiesLittleHoweverManySubscriptionsThereAre() {
+        for (int i = 1; i <= 40; i++) {
+            client.subscribe(i, "prices", "sub" + i, DURABLE, "", 0, reply -> {});
+            broker.run();
+            client.closeConsumer(i, 0, reply -> {});
+        }
+        for (int i = 1; i <= 5; i++) {
+            byte[] message =
+                    SimulatedClient.message(7, i, new byte[50_000], true, 4, clock.currentTimeMillis() + 1_000);
+            client.send(client.handle(DestinationKind.TOPIC, "prices"), message, code -> {});
+        }
+        broker.run();
+        broker.loop.advance(11_000);
+        for (long before = broker.shard.log().endOffset();
+                broker.loop.runOne();
+                before = broker.shard.log().endOffset()) {
+            assertThat(broker.shard.log().endOffset() - before)
+                    .as("bytes of a step")
+                    .isLessThan(1 << 20);
+        }
+        assertThat(broker.shard.state().find(false, "expired").unsettledMessages())
+                .isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void whatASubscriptionDoesNotWantIsNotKeptForIt(boolean byConsumer) {
+        client.subscribe(1, "prices", "eu", DURABLE, "region = 'eu'", 0, reply -> {});
+        broker.run();
+        client.closeConsumer(1, 0, reply -> {});
+        sendExpiring(DestinationKind.TOPIC, "prices", true);
+        seconds(2);
+        if (byConsumer) client.subscribe(2, "prices", "eu", DURABLE, "region = 'eu'", 9, reply -> {});
+        seconds(60);
+        assertThat(receive("expired")).isEmpty();
+    }
 }
