@@ -125,7 +125,10 @@ final class Cursors {
      * A broker took the log over. After an unclean stop, what was reserved may have been delivered, and volatile messages are
      * gone.
      */
-    void epochStarted(boolean afterCleanStop) {
+    void epochStarted(boolean afterCleanStop, PreparedBranches branches, Topology topology) {
+        for (PreparedBranch branch : branches.all()) {
+            for (AckList.Part part : branch.acknowledged().parts()) skipHeld(part, topology);
+        }
         for (Destination destination : directory.all()) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 skipSettled(destination, priority);
@@ -154,5 +157,17 @@ final class Cursors {
             }
         }
         if (end > known) queues.fillUpTo(List.of(new FirstOffset(destination.id(), priority, end)));
+    }
+
+    /** Keeps what a prepared branch will settle from going to anything new, should repair have given it up. */
+    private void skipHeld(AckList.Part part, Topology topology) {
+        topology.nextIdIsAtLeast(part.subscriptionId() + 1);
+        Subscription subscription = directory.subscriptions().find(part.subscriptionId());
+        if (subscription == null) return;
+        OffsetRanges held = part.queueOffsets();
+        long end = 0;
+        for (int i = 0; i < held.size(); i++) end = Math.max(end, held.from(i) + held.count(i));
+        if (end > 0)
+            queues.fillUpTo(List.of(new FirstOffset(subscription.destination().id(), part.priority(), end)));
     }
 }

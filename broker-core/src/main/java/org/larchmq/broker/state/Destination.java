@@ -10,7 +10,7 @@ import org.larchmq.message.DestinationKind;
 /** A queue or topic: up to ten lanes (one per JMS priority in use) and the subscriptions on them. Shard thread only. */
 public final class Destination {
     /** With its id, the name of a queue that stands in for a destination whose name repair has given up. */
-    public static final String STAND_IN_PREFIX = "lost-";
+    static final String STAND_IN_PREFIX = "lost-";
 
     /** JMS priorities 0 to 9. */
     public static final int PRIORITIES = 10;
@@ -168,5 +168,10 @@ public final class Destination {
     @Override
     public String toString() {
         return (isTopic() ? "topic '" : "queue '") + name + "'";
+    }
+
+    /** Whether this queue has the messages of a destination whose name repair has given up. */
+    public boolean isStandIn() {
+        return name.startsWith(STAND_IN_PREFIX) && name.equals(STAND_IN_PREFIX + id);
     }
 }

@@ -119,13 +119,13 @@ public final class ShardState implements StateMachine {
         openTransactions.clear();
         duplicates.epochStarted();
         branches.dropMessagesUnless(id -> directory.find(id) != null);
-        cursors.epochStarted(afterCleanStop);
+        cursors.epochStarted(afterCleanStop, branches, topology);
         if (!afterCleanStop) schedule.forgetVolatile();
     }
 
     private void readSnapshot(ShardEntry.SnapshotPart part) {
         if (skipSnapshots) return;
-        boolean isEmpty = topology.isNew() && epochs.epoch() == 0; // a log begins with an epoch, or a head with one
+        boolean isEmpty = part.first() && epochs.epoch() == 0 && topology.dropStandIns(); // a head has an epoch
         if (part.first()) snapshot = isEmpty ? new SnapshotReader(this) : null;
         if (snapshot != null) snapshot.read(part);
     }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.journal.TopologyEntry;
@@ -48,9 +49,18 @@ final class Topology implements StatePart {
         nextId = Math.max(nextId, id);
     }
 
-    /** Whether nothing was ever made. */
-    boolean isNew() {
-        return nextId == 1 && directory.all().isEmpty();
+    /**
+     * Makes way for a segment's head, which knows names, subscriptions and settings, when there is nothing but stand-ins.
+     *
+     * @return whether nothing else was ever made
+     */
+    boolean dropStandIns() {
+        if (directory.all().isEmpty()) return nextId == 1;
+        for (Destination each : directory.all()) if (!each.isStandIn()) return false;
+        List.copyOf(directory.all()).forEach(this::remove);
+        while (!schedule.isIdle()) schedule.tidy(); // their ids come back
+        directory.written();
+        return true;
     }
 
     // ---- entries
@@ -67,7 +77,7 @@ final class Topology implements StatePart {
                     .subscriptions()
                     .find(true, created.terms().clientId(), created.terms().name()));
             Destination topic = directory.find(created.topicId());
-            if (topic == null) return;
+            if (topic == null || !topic.isTopic()) return; // deleted, or a stand-in
             add(Subscription.ofTopic(
                     created.subscriptionId(), topic, SubscriptionTerms.durable(created.terms()), physicalOffset));
             directory.markChanged(topic);

@@ -2,13 +2,17 @@ package org.larchmq.broker.upkeep;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
+import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled.Cancelled;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.queue.Row;
@@ -37,27 +41,61 @@ public final class GivenUpMessages {
         this.holes = holes;
     }
 
-    /** Looks through everything that waits, once. */
+    /** Looks through everything that waits, once: delayed messages first, since they go to lanes meanwhile. */
     public void settle() {
+        cancelDelayed(DelayedPlace.atTime(Long.MIN_VALUE));
+    }
+
+    private void cancelDelayed(DelayedPlace after) {
+        attempt(() -> {
+            List<DelayedPlace> page = shard.state().schedule().after(after, ROWS_PER_STEP);
+            List<Cancelled> lost = page.stream()
+                    .filter(each -> isInHole(each.physicalOffset()))
+                    .map(each -> new Cancelled(each.producerId(), each.sequence(), each.physicalOffset()))
+                    .toList();
+            if (!lost.isEmpty()) {
+                shard.cycle().schedule();
+                shard.journal().append(new DelayCancelled(lost));
+                report(lost.size(), "the schedule");
+            }
+            if (page.isEmpty()) settleLanes();
+            else cancelDelayed(page.get(page.size() - 1));
+        });
+    }
+
+    /** Does a step in a task of its own; again later when the disk is full. */
+    private void attempt(Runnable step) {
+        shard.loop().execute(() -> {
+            if (shard.cycle().isEnding()) return;
+            try {
+                step.run();
+            } catch (StoreException e) {
+                if (e.error().isPassing()) shard.loop().executeLater(() -> attempt(step), AGAIN_WHEN_FULL_MILLIS);
+                else shard.cycle().fail(e);
+            }
+        });
+    }
+
+    private boolean isInHole(long physicalOffset) {
+        Map.Entry<Long, Long> hole = holes.floorEntry(physicalOffset);
+        return hole != null && physicalOffset < hole.getValue();
+    }
+
+    private void settleLanes() {
         for (Destination destination : shard.state().destinations()) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 if (destination.lane(priority) != null) lanes.add(destination.lane(priority));
             }
         }
-        step();
+        attempt(this::step);
     }
 
     private void step() {
-        if (shard.cycle().isEnding() || lanes.isEmpty()) return;
-        try {
-            Lane lane = lanes.peek();
-            boolean isThere = shard.state().destination(lane.destination().id()) == lane.destination();
-            if (!isThere || settleSome(lane)) ended(lanes.remove());
-            shard.loop().execute(this::step);
-        } catch (StoreException e) {
-            if (e.error().isPassing()) shard.loop().executeLater(this::step, AGAIN_WHEN_FULL_MILLIS);
-            else shard.cycle().fail(e);
-        }
+        Lane lane = lanes.peek();
+        if (lane == null) return;
+        boolean isThere = shard.state().destination(lane.destination().id()) == lane.destination();
+        if (!isThere || settleSome(lane)) ended(lanes.remove());
+        attempt(this::step);
     }
 
     /** Returns whether the end of the lane is reached. */
@@ -67,8 +105,7 @@ public final class GivenUpMessages {
         long offset = lane.nextWaiting(nextQueueOffset);
         for (int left = ROWS_PER_STEP; left > 0 && offset < end; left--) {
             lane.logged().read(offset, row);
-            Map.Entry<Long, Long> hole = holes.floorEntry(row.physicalOffset());
-            if (hole != null && row.physicalOffset() < hole.getValue()) lost.add(offset);
+            if (isInHole(row.physicalOffset())) lost.add(offset);
             offset = lane.nextWaiting(offset + 1);
         }
         if (!lost.isEmpty()) shard.cycle().schedule();
@@ -81,14 +118,16 @@ public final class GivenUpMessages {
     }
 
     private void ended(Lane lane) {
-        if (settledInLane > 0) {
-            LOG.error(
-                    "LMQ128 {} messages of {} are lost, since repair has given up their entries. Remedy: send them again from"
-                            + " their source",
-                    settledInLane,
-                    lane.destination());
-        }
+        if (settledInLane > 0) report(settledInLane, lane.destination().toString());
         settledInLane = 0;
         nextQueueOffset = 0;
+    }
+
+    private static void report(long messages, String where) {
+        LOG.error(
+                "LMQ128 {} messages of {} are lost, since repair has given up their entries. Remedy: send them again from"
+                        + " their source",
+                messages,
+                where);
     }
 }

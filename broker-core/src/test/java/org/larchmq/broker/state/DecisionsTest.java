@@ -182,4 +182,15 @@ class DecisionsTest {
         assertThat(state.destination(to.id())).isNull();
         assertThat(from.onlySubscription().logged(4).isSettled(0)).isTrue();
     }
+
+    @Test
+    void aNewMessageGetsNoPlaceThatABranchHolds() {
+        AckList acks = new AckList();
+        acks.of(from.id(), 4).add(2); // repair has given up that message
+        shard.apply(new BranchPrepared(TX, BRANCH, "alice", 5, acks));
+        shard.apply(new EpochStarted(1));
+        shard.store(from, 4, 1);
+        shard.apply(committed(false));
+        assertThat(TestState.waiting(from.onlySubscription(), 4)).hasSize(3);
+    }
 }

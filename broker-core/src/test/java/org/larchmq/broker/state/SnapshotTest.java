@@ -120,4 +120,18 @@ class SnapshotTest {
                 .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining("99");
     }
+
+    @Test
+    void theNextHeadCountsWhenRepairGaveUpTheFirst() {
+        shard.apply(new EpochStarted(3));
+        Destination orders = shard.queue("orders");
+        shard.durable(shard.topic("prices"), "eu");
+        shard.store(orders, 4, 1);
+        ShardState rebuilt = empty(false);
+        rebuilt.apply(4096, 96, new MessageStored().set(orders.id(), 0, 0, false, null, shard.message(4)));
+        read(rebuilt, head(shard.state));
+        assertThat(rebuilt.epoch()).isEqualTo(3);
+        assertThat(rebuilt.find(false, "orders")).isNotNull();
+        assertThat(rebuilt.findSubscription(true, "client", "eu")).isNotNull();
+    }
 }

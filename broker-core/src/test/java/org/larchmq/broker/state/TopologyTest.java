@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
@@ -114,5 +115,12 @@ class TopologyTest {
         }
         shard.apply(new DestinationCreated(state.nextId(), DestinationKind.QUEUE, "prices"));
         assertThat(state.find(true, "prices")).isSameAs(topic);
+    }
+
+    @Test
+    void aStandInGetsNoSubscriptions() {
+        shard.apply(new MessageStored().set(1, 0, 0, false, null, shard.message(4)));
+        shard.apply(new SubscriptionCreated(3, 1, TERMS));
+        assertThat(state.destination(1).subscriptions()).hasSize(1);
     }
 }

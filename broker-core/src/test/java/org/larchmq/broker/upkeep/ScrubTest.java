@@ -161,6 +161,26 @@ class ScrubTest {
         assertThat(client.deliveries).hasSize(4);
     }
 
+    @Test
+    void aDelayedMessageThatRepairGaveUpWaitsNoMore() {
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        long due = clock.currentTimeMillis() + 3_600_000;
+        client.send(
+                client.queue("orders"),
+                SimulatedClient.message(7, 1, new byte[100], true, 4, 0, null, due),
+                code -> {});
+        broker.run();
+        long place = broker.shard.state().schedule().find(7, 1).physicalOffset();
+        client.disconnect();
+        broker.stop();
+        disk.flipBit(FIRST_SEGMENT, (place + 70) * 8);
+        repair();
+        broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        assertThat(broker.shard.state().schedule().size()).isZero();
+    }
+
     private void repair() {
         LogRepair.repair(disk, "commitlog", CommitLogSettings.withSegmentSize(1 << 20, 1L << 30), 0, lost -> {});
     }

@@ -83,8 +83,9 @@ final class StoppedStore implements AutoCloseable {
 
     /** Everything below had been flushed; 0 when the checkpoint does not say. */
     long checkpointOffset() {
+        if (!Files.isDirectory(directory.resolve(DataDirectory.CATALOG))) return 0;
         try (Catalog catalog = new Catalog(disk, DataDirectory.CATALOG)) {
-            return catalog.load().map(CatalogContents::physicalOffset).orElse(0L);
+            return catalog.peek().map(CatalogContents::physicalOffset).orElse(0L);
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_CATALOG) throw e;
             return 0; // it is derived: the broker rebuilds it

@@ -31,7 +31,8 @@ final class VerifyCommand implements Callable<Integer> {
         try (StoppedStore store = StoppedStore.lockToRead(data.existing())) {
             VerifyReport report;
             try (ReadProgress progress = store.progress()) {
-                report = LogVerifier.verify(store.disk(), DataDirectory.COMMIT_LOG, progress::read);
+                report = LogVerifier.verify(
+                        store.disk(), DataDirectory.COMMIT_LOG, store.checkpointOffset(), progress::read);
             }
             return report(report, store.isMember());
         }

@@ -46,6 +46,11 @@ public final class Catalog implements AutoCloseable {
         return finalWhenFlushFails(this::loadNow);
     }
 
+    /** Reads as {@link #load} does, but changes nothing on the disk; the catalog cannot be written to afterwards. */
+    public Optional<CatalogContents> peek() {
+        return readNow();
+    }
+
     private Optional<CatalogContents> loadNow() {
         Optional<CatalogContents> contents = readNow();
         wasRead = true;

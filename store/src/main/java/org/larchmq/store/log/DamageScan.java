@@ -44,8 +44,8 @@ final class DamageScan {
             if (gap) addMissing(expected, segment.baseOffset());
             end = Math.max(end, scan(segment, more, knownFlushed));
         }
-        if (segments.length > 0 && files.last().endOffset() < knownFlushed) {
-            long filesEnd = files.last().endOffset();
+        long filesEnd = segments.length == 0 ? 0 : files.last().endOffset();
+        if (filesEnd < knownFlushed) {
             long smallest = SegmentHeader.HEADER_BYTES + EntryFormat.HEADER_BYTES;
             addMissing(filesEnd, Math.max(knownFlushed, filesEnd + smallest));
         }

@@ -8,23 +8,25 @@ import org.larchmq.store.io.ReadPace;
 public final class LogVerifier {
     private LogVerifier() {}
 
-    /** Verifies a log without pauses; see {@link #verify(Disk, String, ReadPace)}. */
+    /** Verifies a log without pauses; see {@link #verify(Disk, String, long, ReadPace)}. */
     public static VerifyReport verify(Disk disk, String directory) {
-        return verify(disk, directory, ReadPace.NONE);
+        return verify(disk, directory, 0, ReadPace.NONE);
     }
 
     /**
      * Verifies a log. When it was closed cleanly, its end is known, and missing entries there are reported, too.
      *
-     * @param pace is called after each read, and may show how far the work has got
+     * @param knownFlushedOffset the offset below which everything had been flushed (the checkpoint's), 0 when unknown
+     * @param pace               is called after each read, and may show how far the work has got
      */
-    public static VerifyReport verify(Disk disk, String directory, ReadPace pace) {
+    public static VerifyReport verify(Disk disk, String directory, long knownFlushedOffset, ReadPace pace) {
         long closedAt =
                 CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
         try (var files = new SegmentFiles(disk, directory, 0, LogVerifier::noSalt)) {
             files.load();
             var scanner = new LogScanner(EntryChecksum.crc32c(), pace);
-            var result = new DamageScan(files, scanner, disk.describe(directory)).run(closedAt);
+            var result = new DamageScan(files, scanner, disk.describe(directory))
+                    .run(Math.max(knownFlushedOffset, closedAt));
             var faults = new ArrayList<VerifyReport.Fault>();
             for (DamageScan.Damage damage : result.damages()) faults.add(fault(damage));
             return new VerifyReport(result.entries(), result.validBytes(), result.endOffset(), faults);

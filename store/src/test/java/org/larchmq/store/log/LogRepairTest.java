@@ -236,4 +236,16 @@ class LogRepairTest {
         assertThat(repair(restarted).lost()).isEmpty();
         assertThat(recovered(restarted)).hasSize(10);
     }
+
+    @Test
+    void theOnlyFileIsMissedToo() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        CommitLog log = LogFixture.open(disk);
+        LogFixture.appendFlushed(log, 0, 3);
+        log.close();
+        disk.delete(file(0));
+        assertThat(LogVerifier.verify(disk, "commitlog").faults()).isNotEmpty();
+        assertThat(repair(disk).lost()).isNotEmpty();
+        assertThat(recovered(disk)).isEmpty();
+    }
 }
