@@ -58,6 +58,8 @@ public final class Checkpointer implements Checkpoints {
 
     private long lastOffset;
     /** From where on the log was needed at the last checkpoint, and for what cannot be moved. */
+    private long deletedBefore;
+
     private long lastNeeded;
 
     private long lastImmovable;
@@ -114,6 +116,8 @@ public final class Checkpointer implements Checkpoints {
         if (isDue) { // it is looked again after another interval
             soon = false;
             lastNanos = clock.nanoTime();
+            // other replicas may have let go of the log since the last checkpoint
+            if (Math.min(lastNeeded, neededByOthers.getAsLong()) > deletedBefore) deleteUnneeded(lastNeeded);
             if (store.state().oldestImmovable() > lastImmovable || isRestOld()) lookAtTheRest();
         }
         startTimer(isDue ? intervalMillis : intervalMillis - sinceMillis);
@@ -233,7 +237,7 @@ public final class Checkpointer implements Checkpoints {
             puts.clear();
             deletes.clear();
             store.queues().checkpointDurable();
-            deleteUnneeded(checkpoint);
+            deleteUnneeded(checkpoint.oldestNeeded);
             lookAtTheRest();
             checkpointIfDue(); // on a full disk the next one may be due without anything new
         } catch (RuntimeException e) {
@@ -241,8 +245,9 @@ public final class Checkpointer implements Checkpoints {
         }
     }
 
-    private void deleteUnneeded(Pending checkpoint) {
-        store.log().deleteSegmentsBefore(Math.min(checkpoint.oldestNeeded, neededByOthers.getAsLong()));
+    private void deleteUnneeded(long oldestNeeded) {
+        deletedBefore = Math.min(oldestNeeded, neededByOthers.getAsLong());
+        store.log().deleteSegmentsBefore(deletedBefore);
     }
 
     /** What could not be moved may have room by now, though nobody has written anything. */
@@ -288,7 +293,7 @@ public final class Checkpointer implements Checkpoints {
         try {
             write(checkpoint);
             store.queues().checkpointDurable();
-            deleteUnneeded(checkpoint);
+            deleteUnneeded(checkpoint.oldestNeeded);
         } catch (StoreException e) {
             LOG.warn(
                     "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",

@@ -37,6 +37,7 @@ public final class FollowerStore {
     private final boolean lostFlushed;
     private boolean fromLogAlone;
     private boolean leads;
+    private boolean isDiscarded;
     private long appliedOffset;
     private final HeadComparison heads;
     private String difference; // null for none
@@ -99,7 +100,8 @@ public final class FollowerStore {
             Executor checkpointThread,
             Consumer<RuntimeException> failed) {
         Checkpointer checkpointer = new Checkpointer(settings, store, clock, loop, checkpointThread, failed);
-        checkpointer.stateIsOf(this::appliedOffset);
+        // the state of one that takes over has its new epoch, which may still be taken back
+        checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
         return checkpointer;
     }
 
@@ -121,10 +123,9 @@ public final class FollowerStore {
         appliedOffset = offset;
     }
 
-    /** Gives up all that the store has; it is to be closed then, and is new when it is opened again. */
+    /** Has {@link #close} give up all that the store has, so that it is new when it is opened again. */
     public void discard() {
-        store.catalog().discard(); // first: a checkpoint without its log would be damage
-        log().beginAt(0);
+        isDiscarded = true; // not now: a checkpoint may be under way
     }
 
     /**
@@ -221,11 +222,21 @@ public final class FollowerStore {
     /** Closes the files of a replica that does not lead. */
     public void close() {
         try {
-            store.log().close();
+            closeLog();
             if (difference != null) store.catalog().discard();
         } finally {
             store.queues().close();
             store.catalog().close();
+        }
+    }
+
+    private void closeLog() {
+        try {
+            if (!isDiscarded) return;
+            store.catalog().discard(); // first: a checkpoint without its log would be damage
+            log().beginAt(0);
+        } finally {
+            store.log().close();
         }
     }
 
@@ -237,9 +248,7 @@ public final class FollowerStore {
     }
 
     private static void reportStandIn(Destination destination) {
-        String name = destination.name();
-        if (!name.startsWith(Destination.STAND_IN_PREFIX)
-                || !name.equals(Destination.STAND_IN_PREFIX + destination.id())) return;
+        if (!destination.isStandIn()) return;
         LOG.error(
                 "LMQ127 Repair has given up the name of a destination, and its messages are in {}. Remedy: move them with"
                         + " larchmq message move, and delete that queue",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.DestinationKind;
 
 /** What becomes of a JMSXGroupID whose first message fails again and again, and what an administrator can do. */
@@ -155,5 +156,32 @@ class KeyedFailuresTest extends KeyedQueue {
                 .anyMatch(line -> line.contains("name=b\tstate=held\theld=2\twaiting=0"));
         assertThat(admin("keys retry\ta\torders")).contains("the key 'a' waits neither");
         assertThat(admin("keys list\t\tordres")).contains("there is no queue 'ordres'");
+    }
+
+    @Test
+    void aKeyGoesOnWhenTheMessageForWhichItRestsIsDeleted() {
+        consume(first, 1);
+        send(1, "aa");
+        first.session.giveBack(1, 1, new OnReturn(3_600_000, "", ""));
+        broker.run();
+        assertThat(admin("change purge\t1\tbegin\torders\t")).contains("changed=1");
+        consume(second, 10);
+        for (int i = 0; i < 3; i++) broker.advance(10_000);
+        assertThat(got(second)).containsExactly(2L);
+    }
+
+    @Test
+    void ofSeveralThatFailedTheFirstIsGivenUp() {
+        set("redelivery.delays", "30s");
+        consume(first, 2);
+        send(1, "aa");
+        first.giveBack(true, reply -> {}, new long[] {1, 1, 1});
+        broker.advance(1);
+        first.giveBack(true, reply -> {}, new long[] {1, 2, 1});
+        broker.run();
+        assertThat(admin("keys deadletter\ta\torders")).isEmpty();
+        second.consume(2, DestinationKind.QUEUE, "DLQ", "", 10, reply -> {});
+        broker.run();
+        assertThat(got(second)).containsExactly(1L);
     }
 }

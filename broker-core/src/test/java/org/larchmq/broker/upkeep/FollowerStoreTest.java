@@ -2,8 +2,13 @@ package org.larchmq.broker.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.commit.SimulatedLoop;
+import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedBroker.SmallLog;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -100,5 +105,89 @@ class FollowerStoreTest {
         broker.advance(1_000);
         broker.stop();
         assertThat(alone.paths()).doesNotContain("commitlog/flushed");
+    }
+
+    @Test
+    void aReplicaThatDiesJustAfterItBeganAnewAppliesItsLog() {
+        FollowerStore follower = open(followerDisk);
+        for (int i = 0; i < 20; i++) send(20);
+        follower.beginAt(leader.shard.log().segmentEnd(0));
+        pull(follower.log());
+        follower.force();
+        FollowerStore restarted = open(followerDisk.afterProcessDeath());
+        while (restarted.apply(leaderLog.flushedOffset())) {}
+        assertThat(restarted.appliedOffset()).isEqualTo(leaderLog.flushedOffset());
+        assertThat(restarted.state().find(false, "bills")).isNotNull();
+    }
+
+    @Test
+    void noCheckpointKnowsOfAnEpochThatIsNotCommitted() {
+        FollowerStore follower = open(followerDisk);
+        SimulatedLoop loop = new SimulatedLoop(clock);
+        Checkpointer checkpointer = checkpointer(follower, loop, Runnable::run);
+        send(9);
+        follow(follower, checkpointer);
+        checkpointer.checkpointIfDue(); // not due: its timer runs
+        int epoch = follower.state().epoch();
+        follower.lead(epoch + 1);
+        loop.advance(300);
+        loop.runAll();
+        assertThat(open(followerDisk.afterProcessDeath()).state().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aStoreThatIsGivenUpDuringACheckpointIsNew() {
+        FollowerStore follower = open(followerDisk);
+        List<Runnable> files = new ArrayList<>();
+        Checkpointer checkpointer = checkpointer(follower, new SimulatedLoop(clock), files::add);
+        send(9);
+        follow(follower, checkpointer);
+        checkpointer.takeSoon();
+        checkpointer.checkpointIfDue();
+        follower.discard();
+        assertThat(files).hasSize(1);
+        files.get(0).run();
+        follower.close();
+        assertThat(open(followerDisk.afterProcessDeath()).isNew()).isTrue();
+    }
+
+    @Test
+    void aFullFollowerDeletesWhatItsLeaderDeletesLater() {
+        FollowerStore follower = open(followerDisk);
+        SimulatedLoop loop = new SimulatedLoop(clock);
+        Checkpointer checkpointer = checkpointer(follower, loop, Runnable::run);
+        long[] leaderHasFrom = {0};
+        checkpointer.keepForOthers(() -> leaderHasFrom[0]);
+        for (int i = 0; i < 2000; i++) leader.journal().append(new TransactionRolledBack(1L << 40));
+        leader.shard.log().write();
+        leader.shard.log().force();
+        follow(follower, checkpointer);
+        checkpointer.takeSoon();
+        checkpointer.checkpointIfDue();
+        loop.runAll();
+        followerDisk.capacity(0);
+        loop.advance(200);
+        checkpointer.checkpointIfDue();
+        leaderHasFrom[0] = leaderLog.endOffset();
+        for (int i = 0; i < 10; i++) {
+            loop.advance(300);
+            loop.runAll();
+        }
+        assertThat(follower.log().startOffset()).isPositive();
+    }
+
+    private Checkpointer checkpointer(FollowerStore store, SimulatedLoop loop, Executor files) {
+        return store.checkpointer(SimulatedBroker.SETTINGS.store(), clock, loop, files, cause -> {
+            throw cause;
+        });
+    }
+
+    private void follow(FollowerStore follower, Checkpointer checkpointer) {
+        pull(follower.log());
+        follower.force();
+        long mark = leaderLog.flushedOffset();
+        while (follower.apply(mark)) {}
+        follower.log().keepProof(mark);
+        checkpointer.safeUpTo(mark);
     }
 }

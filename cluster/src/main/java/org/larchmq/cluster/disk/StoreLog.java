@@ -233,9 +233,9 @@ public final class StoreLog implements QuorumLog {
         own.leaderHasFrom(offset);
     }
 
-    /** Names the voters up to an offset when no entry has: the head of the first segment does. */
+    /** Names the voters up to an offset when no entry has: the head of the first segment does, once all of it is applied. */
     public void learnVoters(VoterSet voters, long from) {
-        if (votersFrom.isEmpty()) votersFrom.put(from - 1, voters);
+        if (votersFrom.isEmpty() && voters.size() > 0) votersFrom.put(from - 1, voters);
     }
 
     @Override

@@ -38,7 +38,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
     private boolean discarded;
     private boolean failed;
     private Scrub.Mender damage = (from, to) -> {};
-    private long changedAt; // where this leader's last entry about replicas ends
+    private long changedAt; // where this leader's epoch or its last entry about replicas ends
 
     /** @param keptSegments for voters that are behind */
     LogOfLife(FollowerStore store, Roster roster, LongSupplier now, int keptSegments, Life.Mail mail) {
@@ -156,6 +156,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
         leading = store.lead(epoch);
         leading.journal().limitTo(featureLevel());
         ledEpoch = epoch;
+        changedAt = store.log().endOffset(); // an inherited change counts only when this epoch does
         failed = store.log().endOffset() == before; // the disk was full after all: the store is to be opened again
         return !failed;
     }

@@ -83,13 +83,13 @@ public final class Survivor implements AutoCloseable {
         }
     }
 
-    /** Reads what is there. */
+    /** Reads what is there. Like a start it cuts damage, and writes down that the replica has lost something then. */
     public Findings look() {
-        FollowerStore store = directory.open();
+        FollowerStore store = directory.openReplica(membership);
         try {
             ReplicaLog log = store.log();
             ReplicaId self = membership.identity().replica();
-            boolean isIncomplete = store.lostFlushed() || membership.read().repairing();
+            boolean isIncomplete = membership.read().repairing();
             return new Findings(
                     self,
                     log.epochBefore(log.endOffset()),

@@ -118,6 +118,7 @@ final class LogRecovery {
         Segment[] segments = files.all();
         if (segments.length == 0) return from;
         long offset = Math.max(from, firstBase(segments));
+        visitedEnd = offset; // also when nothing is known to be committed: a replica goes on from here
         while (true) {
             if (offset == closedAt) return offset;
             Segment segment = files.find(offset);

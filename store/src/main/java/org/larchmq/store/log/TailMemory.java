@@ -97,6 +97,9 @@ final class TailMemory {
         Chunk chunk = find(from);
         if (chunk == null) return null;
         int first = (int) (from - chunk.baseOffset);
+        boolean isEntry = first + EntryFormat.HEADER_BYTES <= chunk.writtenBytes
+                && EntryFormat.isPlausible(chunk.memory, first, from, chunk.segment.salt(), chunk.segment.endOffset());
+        if (!isEntry) return null; // the offset is another replica's word
         int at = first;
         long to = from;
         while (at < chunk.writtenBytes) {

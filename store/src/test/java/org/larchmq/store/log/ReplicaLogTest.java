@@ -361,4 +361,13 @@ class ReplicaLogTest {
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> leader.copy().truncateTo(0)).isInstanceOf(IllegalStateException.class);
     }
+
+    @Test
+    void anOffsetInsideAnEntryIsRefused() {
+        ReplicaFixture.lead(leader, 1);
+        leader.log().begin(LogFixture.MESSAGE, 200, 0).put(new byte[200]);
+        long entry = leader.log().end();
+        leader.log().write();
+        assertThatThrownBy(() -> leader.copy().read(entry + 40, 100)).hasMessageContaining("DAMAGED_ENTRY");
+    }
 }
