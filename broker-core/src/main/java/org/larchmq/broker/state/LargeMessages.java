@@ -17,7 +17,7 @@ import org.larchmq.store.catalog.CatalogKey;
  * large: messages 4, per message: physicalOffset 8, physicalOffset of its first part 8, bytes of its parts 8
  * </pre>
  */
-final class LargeMessages implements StatePart {
+public final class LargeMessages implements StatePart {
     private static final CatalogKey RECORD = new CatalogKey("large", 0);
 
     private final TreeMap<Long, Body> bodies = new TreeMap<>();
@@ -25,6 +25,8 @@ final class LargeMessages implements StatePart {
 
     /** Where a body begins, and what its parts take in the log. */
     private record Body(long firstPart, long logBytes) {}
+
+    LargeMessages() {}
 
     /** @param message at an index of the buffer */
     void stored(long physicalOffset, ByteBuffer buffer, int message) {
@@ -40,6 +42,14 @@ final class LargeMessages implements StatePart {
         if (bodies.isEmpty()) return 0;
         Body body = bodies.get(physicalOffset);
         return body == null ? 0 : body.logBytes;
+    }
+
+    /** Where the last entry stands whose body begins before an offset; -1 for none. A dead letter's is far after its body. */
+    public long lastWithBodyBefore(long physicalOffset) {
+        for (Map.Entry<Long, Body> each : bodies.descendingMap().entrySet()) {
+            if (each.getValue().firstPart < physicalOffset) return each.getKey();
+        }
+        return -1;
     }
 
     /** Forgets the bodies of messages that nobody needs, too. */

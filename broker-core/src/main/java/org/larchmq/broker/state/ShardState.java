@@ -339,7 +339,7 @@ public final class ShardState implements StateMachine {
         return halves;
     }
 
-    LargeMessages large() {
+    public LargeMessages large() {
         return large;
     }
 

@@ -147,6 +147,7 @@ public final class Relocation {
             if (pace.isCountBehind()) lookAgainLater();
             return;
         }
+        if (pace.isFullWithRoomForAll(from)) includeLargeMessages();
         lanes.clear();
         delayed.clear();
         halves.clear();
@@ -156,6 +157,12 @@ public final class Relocation {
         forgetting = false;
         destinations = List.copyOf(state.destinations()).iterator();
         next(this::move);
+    }
+
+    /** A body keeps the segment until all up to its entry has moved, and a log that is full never grows past that entry. */
+    private void includeLargeMessages() {
+        long entry = state.large().lastWithBodyBefore(end);
+        if (entry >= end && entry < state.oldestImmovable()) end = entry + 1;
     }
 
     /** The acknowledgements that end a backlog may be the last entries for long, and then no checkpoint follows. */

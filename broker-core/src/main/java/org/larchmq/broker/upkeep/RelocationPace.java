@@ -135,7 +135,7 @@ final class RelocationPace {
      */
     boolean isWorthIt(long from, long movedInRun) {
         long settled = size(from) - unsettledBytes;
-        boolean isUrgent = settled > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS);
+        boolean isUrgent = isUrgent(from);
         if (!log.acceptsMessages()) {
             // a full disk has little room for this, and nothing else makes room on it
             return movedInRun == 0 && settled > segments(1) && oldestUnsettledBytes <= roomWhenFull(from, isUrgent);
@@ -147,6 +147,15 @@ final class RelocationPace {
         if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1);
         credit = Math.min(credit, 0); // the bytes that built a backlog must not pay for copying it while it is drained
         return false;
+    }
+
+    /** Whether the disk is full, and has room to copy all that is unsettled. */
+    boolean isFullWithRoomForAll(long from) {
+        return !log.acceptsMessages() && unsettledBytes <= roomWhenFull(from, isUrgent(from));
+    }
+
+    private boolean isUrgent(long from) {
+        return size(from) - unsettledBytes > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS);
     }
 
     /** Bytes that the copy of a segment may take on a full disk. */

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -177,6 +178,34 @@ class FullDiskTest {
         for (int second = 0; second < 60; second++) broker.advance(1_000);
         client.send(
                 client.queue("orders"), SimulatedClient.message(7, 1_000, new byte[60_000], true, 4, 0), answers::add);
+        broker.advance(1_000);
+        assertThat(answers).containsExactly(ErrorCode.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sendingResumesThoughALargeDeadLetterHasItsBodyInTheOldestSegment(boolean isConsumed) {
+        SimulatedBroker broker = new SimulatedBroker(disk, clock, false, SimulatedBroker.SETTINGS.with(SMALL_STORE));
+        SimulatedClient client = broker.connect();
+        int orders = client.queue("orders");
+        client.sendLarge(0, orders, SimulatedClient.message(5, 0, new byte[100_000], true, 4, 0), code -> {});
+        List<ErrorCode> answers = new ArrayList<>();
+        for (int i = 1; !answers.contains(ErrorCode.DISK_FULL); i++) {
+            client.send(orders, SimulatedClient.message(7, i, new byte[60_000], true, 4, 0), answers::add);
+            broker.advance(20);
+        }
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 1_000_000, reply -> {});
+        broker.run();
+        client.session().giveBack(1, 1, new OnReturn(0, "malformed", ""));
+        broker.run();
+        if (isConsumed) { // and the last order waits before it
+            broker.answer(then -> client.admin("change purge\t9\tbegin\tDLQ\t", then));
+        }
+        client.acknowledge(false, reply -> {}, new long[] {1, 2, client.deliveries.size() - 2});
+        for (int second = 0; second < 60; second++) broker.advance(1_000);
+        assertThat(broker.shard.state().find(false, "DLQ").unsettledMessages()).isEqualTo(isConsumed ? 0 : 1);
+        answers.clear();
+        client.send(orders, SimulatedClient.message(7, 1_000, new byte[60_000], true, 4, 0), answers::add);
         broker.advance(1_000);
         assertThat(answers).containsExactly(ErrorCode.OK);
     }
