@@ -37,11 +37,11 @@ final class FlipPlan {
 
     /**
      * Whether nobody can tell that a bit is not what was written, since it has no meaning: a file that waits to be used
-     * again, and what such a file still holds behind the entries of its new life.
+     * again, what such a file still holds behind the entries of its new life, and the audit file, which is text for people.
      */
     static boolean isMeaningless(Path data, Flip flip) throws IOException {
         String name = flip.file.getFileName().toString();
-        if (name.startsWith("spare-")) return true;
+        if (name.startsWith("spare-") || name.equals("audit.jsonl")) return true;
         if (!name.endsWith(".log") || flip.offset < SEGMENT_HEADER_BYTES) return false;
         try (var bytes = new RandomAccessFile(data.resolve(flip.file).toFile(), "r")) {
             bytes.seek(SEGMENT_FLAGS_AT);
