@@ -382,4 +382,18 @@ class EndpointTest {
             assertThat(client.read().fatal()).doesNotContain("\n");
         }
     }
+
+    @Test
+    void theLastPlaceGoesToTheClientThatCameFirst() throws Exception {
+        RawClient[] in = new RawClient[4];
+        for (int i = 0; i < 3; i++) in[i] = RawClient.loggedIn(broker.port());
+        in[3] = new RawClient(broker.port());
+        try (RawClient surplus = new RawClient(broker.port())) {
+            assertThat(surplus.read().fatal()).contains("network.maxConnections");
+            in[3].hello("", "", "");
+            in[3].read(FrameType.WELCOME);
+        } finally {
+            for (RawClient each : in) each.close();
+        }
+    }
 }

@@ -1,9 +1,11 @@
 package org.larchmq.broker.access;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Allows ten wrong passwords a minute for each address and user. Safe from any thread. */
@@ -21,9 +23,10 @@ public final class WrongPasswords {
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Map<String, Deque<Attempt>> byAddress = new LinkedHashMap<>(16, 0.75f, true);
+    private String salt; // made on first use
 
     /** Holds a hash, since strangers choose the names and their lengths. */
-    private record Attempt(int userHash, long atNanos) {}
+    private record Attempt(int userHash, long atNanos, long guess) {}
 
     /** Whether the caller must not learn now whether a password is right. */
     public synchronized boolean isBlocked(Caller caller, long nowNanos) {
@@ -42,11 +45,30 @@ public final class WrongPasswords {
     public synchronized boolean mayTell(Caller caller, boolean isRight, long nowNanos) {
         if (isBlocked(caller, nowNanos)) return false;
         if (isRight) return true;
+        count(caller, nowNanos, 0);
+        return true;
+    }
+
+    /**
+     * Counts a password whose check has got no answer: a remembered one is answered at once, so the caller has learnt something.
+     * The same password counts once, since it may be the right one of a pool that has given up waiting.
+     */
+    public synchronized void unanswered(Caller caller, String password, long nowNanos) {
+        if (isBlocked(caller, nowNanos)) return;
+        if (salt == null) salt = UUID.randomUUID().toString();
+        byte[] salted = (salt + caller.user() + '\0' + password).getBytes(StandardCharsets.UTF_8);
+        long guess = UUID.nameUUIDFromBytes(salted).getMostSignificantBits() >>> 40
+                | 1L << 24; // too short to tell the password
+        Deque<Attempt> known = byAddress.get(caller.address());
+        if (known == null || known.stream().noneMatch(attempt -> attempt.guess == guess))
+            count(caller, nowNanos, guess);
+    }
+
+    private void count(Caller caller, long nowNanos, long guess) {
         byAddress
                 .computeIfAbsent(caller.address(), absent -> new ArrayDeque<>())
-                .add(new Attempt(caller.user().hashCode(), nowNanos));
+                .add(new Attempt(caller.user().hashCode(), nowNanos, guess));
         if (byAddress.size() > MAX_ADDRESSES)
             byAddress.remove(byAddress.keySet().iterator().next());
-        return true;
     }
 }

@@ -77,4 +77,14 @@ class AccessRulesTest {
                 .isFalse();
         assertThat(guesses.mayTell(eve, true, TimeUnit.MINUTES.toNanos(1))).isTrue();
     }
+
+    @Test
+    void unansweredPasswordsCountOnceEach() {
+        WrongPasswords guesses = new WrongPasswords();
+        Caller pool = new Caller("alice", "192.0.2.1", "tls", false);
+        for (int i = 0; i < 50; i++) guesses.unanswered(pool, "right", i);
+        assertThat(guesses.isBlocked(pool, 50)).isFalse();
+        for (int i = 0; i < 12; i++) guesses.unanswered(pool, "guess" + i, 50);
+        assertThat(guesses.isBlocked(pool, 50)).isTrue();
+    }
 }

@@ -79,15 +79,14 @@ final class Authentication {
     private void check(String password, String how) {
         CompletableFuture<Boolean> decision =
                 authenticator.authenticate(caller.user(), password).toCompletableFuture();
-        decision.whenComplete((isRight, failure) -> connection.execute(() -> checked(isRight, failure, how)));
+        decision.whenComplete((isRight, failure) -> connection.execute(() -> checked(password, isRight, failure, how)));
         if (!decision.isDone()) connection.whenClosed(() -> decision.cancel(false));
     }
 
-    private void checked(Boolean isRight, Throwable failure, String how) {
-        // a remembered password is answered at once, so a caller that does not wait has learnt that its guess was wrong
+    private void checked(String password, Boolean isRight, Throwable failure, String how) {
         boolean isUnanswered = failure != null || !connection.isLoggingIn();
         if (isUnanswered && !Boolean.TRUE.equals(isRight) && isCounted())
-            logins.wrongPasswords().mayTell(caller, false, System.nanoTime());
+            logins.wrongPasswords().unanswered(caller, password, System.nanoTime());
         if (!connection.isLoggingIn()) return;
         Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
         if (reason instanceof RejectedExecutionException) throw refusal(ErrorCode.LIMIT_REACHED, reason.getMessage());

@@ -180,11 +180,11 @@ public final class Endpoint implements AutoCloseable {
         return true;
     }
 
-    /** Makes room, so that strangers cannot keep clients out; false when all have logged in. */
+    /** Makes room, so that strangers cannot keep clients out; false when few have not logged in, who must not evict each other. */
     private boolean dropOldestNewcomer() {
         ConnectionHandler oldest;
         synchronized (newcomers) {
-            if (newcomers.isEmpty()) return false;
+            if (newcomers.size() < Math.max(2, maxConnections / 20)) return false;
             oldest = newcomers.iterator().next();
             newcomers.remove(oldest);
         }

@@ -124,13 +124,13 @@ public final class Logins {
         return caller;
     }
 
-    /** Counts a check that fails as a wrong password: a remembered one would have been answered at once. */
+    /** Counts a check that fails, see {@link WrongPasswords#unanswered}. */
     private boolean isRight(Caller caller, String password) {
         try {
             return Node.await(
                     authenticator.authenticate(caller.user(), password).toCompletableFuture());
         } catch (RuntimeException e) {
-            wrongPasswords.mayTell(caller, false, nanoTime.getAsLong());
+            wrongPasswords.unanswered(caller, password, nanoTime.getAsLong());
             throw e;
         }
     }
