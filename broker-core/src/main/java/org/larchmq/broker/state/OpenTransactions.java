@@ -190,6 +190,11 @@ public final class OpenTransactions implements StatePart {
     }
 
     @Override
+    public void beforeHead() {
+        clear();
+    }
+
+    @Override
     public boolean readHead(int type, ByteReader in) {
         if (type != HEAD_RECORD) return false;
         read(in);

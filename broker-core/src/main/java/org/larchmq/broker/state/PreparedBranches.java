@@ -125,6 +125,12 @@ public final class PreparedBranches implements StatePart {
     }
 
     @Override
+    public void beforeHead() {
+        byTransaction.clear();
+        byId.clear();
+    }
+
+    @Override
     public boolean readHead(int type, ByteReader in) {
         if (type != HEAD_RECORD) return false;
         readSlice(in);

@@ -102,7 +102,11 @@ final class Producers {
         for (Producer producer : slots) if (producer != null) producer.encode(out);
     }
 
+    /** Replaces all that it knows. */
     void decode(ByteReader in) {
+        slots = new Producer[64];
+        count = 0;
+        last = new Producer(0);
         forgottenBefore = in.getLong();
         int producers = in.getCount(42);
         for (int i = 0; i < producers; i++) add(Producer.decode(in));

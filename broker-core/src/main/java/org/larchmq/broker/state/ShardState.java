@@ -125,7 +125,7 @@ public final class ShardState implements StateMachine {
 
     private void readSnapshot(ShardEntry.SnapshotPart part) {
         if (skipSnapshots) return;
-        boolean isEmpty = part.first() && epochs.epoch() == 0 && topology.dropStandIns(); // a head has an epoch
+        boolean isEmpty = part.first() && epochs.epoch() == 0 && topology.hasOnlyStandIns(); // heads have epochs
         if (part.first()) snapshot = isEmpty ? new SnapshotReader(this) : null;
         if (snapshot != null) snapshot.read(part);
     }

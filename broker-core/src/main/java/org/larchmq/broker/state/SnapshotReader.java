@@ -25,7 +25,9 @@ final class SnapshotReader {
         read.bulk().get(read.bulkAt(), part);
         parts.putBytes(part);
         if (!read.last()) return;
+        state.parts().forEach(StatePart::beforeHead);
         restore(new ByteReader().reset(parts.toByteBuffer(), 0, parts.size()));
+        state.parts().forEach(StatePart::afterHead);
         parts = null;
     }
 

@@ -22,6 +22,12 @@ interface StatePart {
     /** Writes its records into the head of a log segment. What the log's entries tell by themselves needs none. */
     default void writeHead(SnapshotWriter head) {}
 
+    /** Gives up what it knows from entries before a head that is about to be read: repair has given up their own head. */
+    default void beforeHead() {}
+
+    /** Is told when all records of a head have been read. */
+    default void afterHead() {}
+
     /** Reads one of its records from a segment's head; false when the record is another part's. */
     default boolean readHead(int type, ByteReader in) {
         return false;

@@ -1,7 +1,6 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.journal.TopologyEntry;
@@ -29,6 +28,7 @@ final class Topology implements StatePart {
     private final Queues queues;
     private final Schedule schedule;
     private final DestinationRecords records;
+    private StandIns standIns; // while a head is read
     private int nextId = 1;
     private int temporaryId = FIRST_TEMPORARY_ID;
 
@@ -49,18 +49,11 @@ final class Topology implements StatePart {
         nextId = Math.max(nextId, id);
     }
 
-    /**
-     * Makes way for a segment's head, which knows names, subscriptions and settings, when there is nothing but stand-ins.
-     *
-     * @return whether nothing else was ever made
-     */
-    boolean dropStandIns() {
-        if (directory.all().isEmpty()) return nextId == 1;
-        for (Destination each : directory.all()) if (!each.isStandIn()) return false;
-        List.copyOf(directory.all()).forEach(this::remove);
-        while (!schedule.isIdle()) schedule.tidy(); // their ids come back
-        directory.written();
-        return true;
+    /** Whether nothing was ever made, but for stand-ins: then a segment's head knows more. */
+    boolean hasOnlyStandIns() {
+        return directory.all().isEmpty()
+                ? nextId == 1
+                : directory.all().stream().allMatch(Destination::isStandIn);
     }
 
     // ---- entries
@@ -218,6 +211,17 @@ final class Topology implements StatePart {
             records.write(destination, false, head.begin(HEAD_RECORD));
             head.end();
         }
+    }
+
+    @Override
+    public void beforeHead() {
+        standIns = new StandIns(directory, queues, schedule);
+    }
+
+    @Override
+    public void afterHead() {
+        standIns.handOver();
+        standIns = null;
     }
 
     @Override

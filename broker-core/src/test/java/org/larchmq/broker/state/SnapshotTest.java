@@ -134,4 +134,31 @@ class SnapshotTest {
         assertThat(rebuilt.find(false, "orders")).isNotNull();
         assertThat(rebuilt.findSubscription(true, "client", "eu")).isNotNull();
     }
+
+    @Test
+    void wholeMessagesOutliveTheirStandIn() {
+        shard.apply(new EpochStarted(3));
+        Destination orders = shard.queue("orders");
+        shard.store(orders, 4, 1);
+        ShardState rebuilt = empty(false);
+        rebuilt.apply(4096, 96, new MessageStored().set(orders.id(), 0, 0, false, null, shard.message(4)));
+        read(rebuilt, head(shard.state));
+        assertThat(rebuilt.settleMissing()).isZero();
+        assertThat(rebuilt.find(false, "orders").lane(4).logged().hasRow(0)).isTrue();
+    }
+
+    @Test
+    void whatWasStagedBeforeTheNextHeadIsStagedOnce() {
+        shard.apply(new EpochStarted(3));
+        Destination orders = shard.queue("orders");
+        shard.store(orders, 4, 1);
+        var staged =
+                new MessageStored().set(orders.id(), 7, MessageEntry.IN_TRANSACTION, false, null, shard.message(4));
+        shard.apply(staged);
+        ShardState rebuilt = empty(false);
+        rebuilt.apply(4096, 96, new MessageStored().set(orders.id(), 0, 0, false, null, shard.message(4)));
+        rebuilt.apply(4192, 96, staged);
+        read(rebuilt, head(shard.state));
+        assertThat(rebuilt.openTransactions().of(7)).hasSize(1);
+    }
 }
