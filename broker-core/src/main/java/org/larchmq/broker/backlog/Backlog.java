@@ -117,6 +117,9 @@ public final class Backlog {
             meters.add(new LaneMeter(lane, false, shard.log(), limits.bytes()));
             meters.add(new LaneMeter(lane, true, shard.log(), limits.bytes()));
         }
+        if (limits.hasAge()) {
+            for (LaneMeter meter : meters) meter.noteEnd(shard.clock().currentTimeMillis(), limits.ageMillis() / 64);
+        }
         boolean isComplete = true;
         if (limits.hasBytes()) for (LaneMeter meter : meters) isComplete &= meter.catchUp();
         return isComplete;

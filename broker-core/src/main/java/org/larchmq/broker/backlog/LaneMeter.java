@@ -3,6 +3,8 @@ package org.larchmq.broker.backlog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.StoredPayload;
@@ -32,6 +34,9 @@ final class LaneMeter {
     private final long stretchBytes;
     private final List<Stretch> stretches = new ArrayList<>();
     private final Row row = new Row();
+    /** By when the places below a key were there: for messages without a timestamp, or with one in the future. */
+    private final TreeMap<Long, Long> seenMillis = new TreeMap<>();
+
     private long measuredEnd;
     private Facts lastRead = new Facts(-1, 0, 0, 0);
 
@@ -107,6 +112,16 @@ final class LaneMeter {
         return false;
     }
 
+    /** Takes note of the time by which the messages so far were there, at most once in a period. */
+    void noteEnd(long nowMillis, long periodMillis) {
+        seenMillis.headMap(nextWaiting(0), true).clear();
+        Map.Entry<Long, Long> last = seenMillis.lastEntry();
+        if (last != null && (end() == last.getKey() || nowMillis - last.getValue() < periodMillis)) return;
+        if (seenMillis.size() == MAX_STRETCHES) seenMillis.pollLastEntry(); // the oldest ones decide
+        seenMillis.put(end(), nowMillis);
+        lastRead = new Facts(-1, 0, 0, 0);
+    }
+
     private long nextWaiting(long from) {
         return inMemory ? lane.inMemory().next(from) : lane.nextWaiting(from);
     }
@@ -132,6 +147,8 @@ final class LaneMeter {
         int size = stored.limit() - at;
         long bytes = (long) size + (MessageLayout.isLarge(stored, at) ? LargeBody.bodyBytes(stored, at) : 0);
         long since = Math.max(MessageLayout.timestampMillis(stored, at), MessageLayout.deliveryTimeMillis(stored, at));
+        Map.Entry<Long, Long> seen = seenMillis.higherEntry(queueOffset);
+        if (seen != null && (since <= 0 || since > seen.getValue())) since = seen.getValue();
         lastRead = new Facts(queueOffset, bytes, inMemory ? 0 : size, since);
         return lastRead;
     }

@@ -49,15 +49,19 @@ final class Trim {
         while (!isSpent()) {
             long messages = 0;
             long bytes = 0;
-            int oldestLane = 0;
-            LaneMeter.Facts oldest = null;
             for (int i = 0; i < heads.length; i++) {
                 LaneMeter meter = meters.get(i);
                 heads[i] = nextFree(subscription, meter, heads[i]);
                 if (heads[i] >= meter.visibleEnd()) continue;
                 messages += LaneMeter.count(meter.cursor(subscription), heads[i], meter.visibleEnd());
                 bytes += meter.bytes(meter.cursor(subscription), heads[i], meter.visibleEnd());
-                LaneMeter.Facts head = meter.read(heads[i]);
+            }
+            if (!limits.hasAge() && messages <= limits.messages() && bytes <= limits.bytes()) return;
+            int oldestLane = 0;
+            LaneMeter.Facts oldest = null;
+            for (int i = 0; i < heads.length; i++) {
+                if (heads[i] >= meters.get(i).visibleEnd()) continue;
+                LaneMeter.Facts head = meters.get(i).read(heads[i]);
                 if (oldest != null && head.ageMillis(nowMillis) <= oldest.ageMillis(nowMillis)) continue;
                 oldest = head;
                 oldestLane = i;

@@ -17,6 +17,8 @@ final class Key<C extends Taker> {
     long looksAtMillis;
     /** The message for which it rests. */
     long restsFor;
+    /** The message whose back-off ends last. */
+    long restsLongestFor;
     /** Whether an administrator has had it go on since it was parked, so that attempts before that do not count. */
     boolean retried;
     /** The holder in whose list of stalled keys it is; null for none. */

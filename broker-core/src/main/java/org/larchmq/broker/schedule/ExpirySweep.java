@@ -246,16 +246,19 @@ public final class ExpirySweep {
         expireForAll(lane, row.sizeBytes());
     }
 
-    /** Has the message go to the queue for such, or settles it, for each subscription. Every copy counts against the step. */
+    /** Has the message go to the queue for such, or settles it, for each subscription. Every copy and reading counts against the step. */
     private void expireForAll(Lane lane, int bytes) {
+        boolean areKept = dispatcher.expired().areKept(lane.destination());
         for (Subscription subscription : lane.destination().subscriptions()) {
             WaitingMessage message = new WaitingMessage(subscription, lane.priority(), next, inMemory);
             if (message.cursor().isSettled(next)) continue;
             if (!dispatcher.isAvailable(subscription, lane.priority(), next, inMemory)) {
                 earliest = nowMillis; // a consumer has it
-            } else if (!dispatcher.expired().isKept(message, dispatcher)) {
-                settle(subscription, lane.priority());
-            } else if (keep(message) && (bytesLeft -= bytes) <= 0) {
+                continue;
+            }
+            if (!dispatcher.expired().isKept(message, dispatcher)) settle(subscription, lane.priority());
+            else if (!keep(message)) continue;
+            if (areKept && (bytesLeft -= bytes) <= 0) {
                 next--; // the other subscriptions have their turn in the next step
                 return;
             }

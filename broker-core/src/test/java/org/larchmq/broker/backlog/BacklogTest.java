@@ -185,4 +185,31 @@ class BacklogTest {
         broker.run();
         assertThat(client.deliveries).extracting(each -> each.messageSequence()).containsExactly(1L, 9L, 10L);
     }
+
+    @Test
+    void aMessageWithoutATimestampKeepsNoOldOnesBehindIt() {
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_AGE, "1min");
+        subscribe(1, 0);
+        byte[] timeless = message(1);
+        ByteBuffer.wrap(timeless).putLong(MessageLayout.TIMESTAMP, 0);
+        broker.receipt(then -> client.send(handle, timeless, then));
+        send(3, 1);
+        afterDropping();
+        broker.advance(120_000);
+        assertThat(afterDropping().unsettledMessages()).isZero();
+    }
+
+    @Test
+    void subscriptionsBelowTheirLimitCostNoReads() {
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_MESSAGES, "10000");
+        for (int id = 1; id <= 200; id++) {
+            subscribe(id, 0);
+            send(1, 100_000);
+        }
+        afterDropping();
+        long before = disk.reads();
+        send(1, 1);
+        broker.advance(20);
+        assertThat(disk.reads() - before).isLessThan(10);
+    }
 }

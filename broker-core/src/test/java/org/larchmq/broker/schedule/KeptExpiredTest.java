@@ -3,6 +3,7 @@ package org.larchmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,5 +148,27 @@ class KeptExpiredTest {
         if (byConsumer) client.subscribe(2, "prices", "eu", DURABLE, "region = 'eu'", 9, reply -> {});
         seconds(60);
         assertThat(receive("expired")).isEmpty();
+    }
+
+    @Test
+    void aStepAsksFewSelectors() {
+        for (int i = 1; i <= 40; i++) {
+            client.subscribe(i, "prices", "sub" + i, DURABLE, "region = 'eu'", 0, reply -> {});
+            broker.run();
+            client.closeConsumer(i, 0, reply -> {});
+        }
+        for (int i = 1; i <= 1000; i++) {
+            byte[] message = SimulatedClient.message(7, i, new byte[10], true, 4, clock.currentTimeMillis() + 1_000);
+            client.send(client.handle(DestinationKind.TOPIC, "prices"), message, code -> {});
+            broker.run();
+        }
+        var all = broker.shard.state().find(true, "prices").subscriptions();
+        LongSupplier waiting =
+                () -> all.stream().mapToLong(each -> each.unsettled()).sum();
+        broker.loop.advance(11_000);
+        for (long before = waiting.getAsLong(); broker.loop.runOne(); before = waiting.getAsLong()) {
+            assertThat(before - waiting.getAsLong()).isLessThan(10_000);
+        }
+        assertThat(waiting.getAsLong()).isZero();
     }
 }
