@@ -163,6 +163,11 @@ public final class Checkpointer implements Checkpoints {
         neededByOthers = logOffset;
     }
 
+    /** See {@link #keepForOthers}. */
+    long neededByOthers() {
+        return neededByOthers.getAsLong();
+    }
+
     /** What asks the shard for a cycle that flushes. */
     public void onFlushWanted(Runnable request) {
         flushRequest = request;

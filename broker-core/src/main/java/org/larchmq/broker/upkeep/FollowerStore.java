@@ -14,6 +14,7 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.UncommittedRows;
 import org.larchmq.message.ByteReader;
 import org.larchmq.store.io.Clock;
+import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.log.RecoveryReport;
 import org.larchmq.store.log.ReplicaLog;
@@ -102,7 +103,18 @@ public final class FollowerStore {
         Checkpointer checkpointer = new Checkpointer(settings, store, clock, loop, checkpointThread, failed);
         // the state of one that takes over has its new epoch, which may still be taken back
         checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
+        SettledRows settled = new SettledRows(store.state(), step -> loop.execute(() -> asFollower(step, failed)));
+        checkpointer.onSegmentsDeleted(
+                () -> settled.forgetBefore(Math.min(appliedOffset, checkpointer.neededByOthers())));
         return checkpointer;
+    }
+
+    private void asFollower(Runnable step, Consumer<RuntimeException> failed) {
+        try {
+            if (!leads) step.run();
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) failed.accept(e);
+        }
     }
 
     /** Looks for damage beside what this store does; to be run once, on a thread of its own. */

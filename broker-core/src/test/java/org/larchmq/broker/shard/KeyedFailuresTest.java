@@ -184,4 +184,30 @@ class KeyedFailuresTest extends KeyedQueue {
         broker.run();
         assertThat(got(second)).containsExactly(1L);
     }
+
+    @Test
+    void theSecondKeepsItsBackOffWhenTheFirstIsDeleted() {
+        consume(first, 2);
+        send(1, "aa");
+        first.session.giveBack(1, 1, new OnReturn(30_000, "", ""));
+        first.session.giveBack(1, 2, new OnReturn(3_600_000, "", ""));
+        broker.run();
+        assertThat(admin("change purge\t1\tbegin\torders\t")).contains("changed=1");
+        consume(second, 10);
+        for (int i = 0; i < 6; i++) broker.advance(10_000);
+        assertThat(got(second)).isEmpty();
+    }
+
+    @Test
+    void theFirstIsGivenUpThoughItCameBackLast() {
+        consume(first, 2);
+        send(1, "aa");
+        first.session.giveBack(1, 2, new OnReturn(3_600_000, "", ""));
+        first.session.giveBack(1, 1, new OnReturn(30_000, "", ""));
+        broker.run();
+        assertThat(admin("keys deadletter\ta\torders")).isEmpty();
+        second.consume(2, DestinationKind.QUEUE, "DLQ", "", 10, reply -> {});
+        broker.run();
+        assertThat(got(second)).containsExactly(1L);
+    }
 }

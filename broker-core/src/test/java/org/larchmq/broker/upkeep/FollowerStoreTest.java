@@ -176,6 +176,30 @@ class FollowerStoreTest {
         assertThat(follower.log().startOffset()).isPositive();
     }
 
+    @Test
+    void aMessageThatStaysInABusyQueueDoesNotKeepAFollowersLog() {
+        FollowerStore follower = open(followerDisk);
+        SimulatedLoop loop = new SimulatedLoop(clock);
+        Checkpointer checkpointer = checkpointer(follower, loop, Runnable::run);
+        checkpointer.keepForOthers(leader.shard.log()::startOffset);
+        int orders = client.queue("orders");
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 1000, reply -> {});
+        for (long i = 1; i <= 600; i++) {
+            client.send(orders, SimulatedClient.message(7, i, new byte[1000], true, 4, 0), code -> {});
+            leader.loop.advance(50);
+            while (leader.loop.runOne()) pull(follower.log());
+            if (i > 1) client.acknowledge(true, reply -> {}, new long[] {1, i, 1});
+            while (leader.loop.runOne()) pull(follower.log());
+            follow(follower, checkpointer);
+            checkpointer.takeSoon();
+            checkpointer.checkpointIfDue();
+            loop.runAll();
+        }
+        long leaderHasFrom = leader.shard.log().startOffset();
+        assertThat(leaderHasFrom).isGreaterThan(10L << 15);
+        assertThat(follower.log().startOffset()).isGreaterThan(leaderHasFrom / 2);
+    }
+
     private Checkpointer checkpointer(FollowerStore store, SimulatedLoop loop, Executor files) {
         return store.checkpointer(SimulatedBroker.SETTINGS.store(), clock, loop, files, cause -> {
             throw cause;

@@ -20,6 +20,7 @@ final class Departure {
     private final Life life;
     private final ReplicaId next;
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+    private boolean isKeeping;
     private boolean kept;
 
     /** @param next the one that is to lead; null for nobody, when this broker stops and no other one can */
@@ -49,9 +50,17 @@ final class Departure {
         life.shard().shard().quiesce();
         Runnable keep = () -> place.loop().execute(this::keep);
         place.flush().execute(() -> place.files().execute(keep)); // what these threads do for the shard has ended then
+        if (next != null) place.loop().executeLater(this::giveUpIfStuck, LONGEST_MILLIS);
+    }
+
+    /** A disk that hangs must not keep this broker in office while it serves nobody. */
+    private void giveUpIfStuck() {
+        if (!isKeeping && !life.isOver())
+            refused("its disk has not finished its work within " + LONGEST_MILLIS + " ms");
     }
 
     private void keep() {
+        isKeeping = true;
         if (life.isOver()) {
             left.complete(false);
             return;
@@ -62,6 +71,7 @@ final class Departure {
             life.lastWritten();
         } catch (RuntimeException e) {
             LOG.error("LMQ504 What was in this broker's memory could not be kept", e);
+            left.complete(false);
             life.giveUp();
             return;
         }
@@ -76,6 +86,7 @@ final class Departure {
 
     /** Its shard takes nothing any more, so that this broker cannot go on leading. */
     private void refused(String why) {
+        kept = false;
         LOG.warn("LMQ505 This broker leads no more, and another one is elected: {}", why);
         place.loop().execute(life::giveUp);
     }

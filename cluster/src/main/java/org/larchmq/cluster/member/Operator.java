@@ -47,7 +47,7 @@ final class Operator {
     }
 
     String answer(String question, View view) {
-        String[] words = question.split(" ");
+        String[] words = question.strip().split(" ");
         ReplicaId first = words.length > 1 ? id(words[1]) : null;
         ReplicaId second = words.length > 2 ? id(words[2]) : null;
         return switch (words[0]) {

@@ -18,6 +18,8 @@ import org.larchmq.cluster.member.TestMember.Options;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.MemoryDisk;
+import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.log.LogBackup;
 
 /** What operators may get wrong is answered with a sentence that names the remedy. */
 class BadInputTest {
@@ -242,5 +244,28 @@ class BadInputTest {
         assertThat(first.decided("remove 12")).startsWith("refused=a replica is named by 16 digits");
         assertThat(first.decided("move")).startsWith("refused=no other replica is in step");
         assertThat(first.answer("")).startsWith("refused=");
+    }
+
+    @Test
+    void aRestoredBackupDoesNotRemoveTheBrokersThatStillRun() {
+        TestMember[] three = three();
+        three[0].decided("upgrade"); // is answered when the change of voters is committed
+        Disk copy = new MemoryDisk(1L << 30);
+        copy.createDirectories("commitlog");
+        try (LogBackup backup = new LogBackup(three[0].options.disk(), "commitlog")) {
+            TestMember.await("it says what is committed", backup::isReady);
+            backup.copyTo(copy, ReadPace.NONE);
+        }
+        three[2].close();
+        try (SaidInLog log = new SaidInLog()) {
+            TestMember restored = start(Options.first().on(copy, three[2].port()));
+            TestMember.await("it leads", restored::leads);
+            TestMember.await("the others have met it", () -> log.count("LMQ515") > 0 || isRemoved(three[0]));
+        }
+        assertThat(isRemoved(three[0]) || isRemoved(three[1])).isFalse();
+    }
+
+    private static boolean isRemoved(TestMember member) {
+        return member.options.disk().exists("cluster/removed");
     }
 }

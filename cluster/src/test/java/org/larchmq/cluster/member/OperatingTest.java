@@ -2,11 +2,20 @@ package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.MemoryDisk;
 
 /** What operators do with the members of a cluster while it runs. */
 class OperatingTest {
@@ -100,5 +109,67 @@ class OperatingTest {
         first.stop();
         members.remove(first);
         assertThat(leader()).isNotSameAs(first);
+    }
+
+    @Test
+    void aHandOverOutlastsASlowLastFlush() {
+        AtomicBoolean isSlow = new AtomicBoolean();
+        TestMember first = startThree(path -> {
+            if (!path.contains("commitlog/0") || !isSlow.getAndSet(false)) return;
+            new CompletableFuture<>()
+                    .completeOnTimeout(null, 1_100, TimeUnit.MILLISECONDS)
+                    .join(); // the disk's own time
+        });
+        first.decided("upgrade"); // nothing is left to flush
+        try (SaidInLog log = new SaidInLog()) {
+            isSlow.set(true);
+            assertThat(first.decided("move")).startsWith("done=");
+            TestMember.await("it hands over", () -> !first.leads());
+            assertThat(log.count("LMQ505")).isZero();
+        }
+    }
+
+    @Test
+    void aLeaderWhoseDiskHangsDoesNotStayInOfficeAfterAMove() {
+        AtomicBoolean hangs = new AtomicBoolean();
+        CompletableFuture<Void> stuck = new CompletableFuture<>();
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        TestMember first = startThree(path -> {
+            if (!hangs.get() || !path.contains("flushed")) return;
+            stuck.complete(null);
+            freed.join();
+        });
+        first.decided("upgrade");
+        try {
+            hangs.set(true);
+            TestMember.await("its disk hangs", stuck::isDone);
+            assertThat(first.decided("move")).startsWith("done=");
+            TestMember.await(
+                    "another one leads",
+                    () -> members.get(1).leads() || members.get(2).leads());
+        } finally {
+            freed.complete(null);
+        }
+    }
+
+    /** Starts three brokers; the disk of the first tells of each flush, with the file's path, before it does it. */
+    private TestMember startThree(Consumer<String> beforeFlush) {
+        Disk disk = watched(Disk.class, new MemoryDisk(1L << 30), beforeFlush);
+        members.add(TestMember.started(Options.first().on(disk, 0)));
+        for (int i = 0; i < 2; i++) members.add(TestMember.started(Options.joining(members.get(0))));
+        awaitAllInStep();
+        return members.get(0);
+    }
+
+    private static <T> T watched(Class<T> type, T real, Consumer<String> beforeFlush) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+            if (real instanceof DiskFile file && method.getName().equals("force")) beforeFlush.accept(file.path());
+            try {
+                Object result = method.invoke(real, args);
+                return result instanceof DiskFile opened ? watched(DiskFile.class, opened, beforeFlush) : result;
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }));
     }
 }

@@ -138,9 +138,13 @@ final class ClusterCommands {
                     .map(broker -> broker.get("id"))
                     .findFirst()
                     .orElse("");
-            if (report.canSpare(id)) return "";
-            return "without the broker at %s, %d replicas are in step, and %d are needed"
-                    .formatted(address, report.inStepWithout(id), report.number("majority"));
+            boolean isUnknown = report.broker(id)
+                    .filter(broker -> "false".equals(broker.get("drained")))
+                    .isPresent();
+            if (isUnknown) return "the leader has not heard yet that the broker at " + address + " is drained";
+            if (report.stayingWithout(id) >= report.number("majority")) return "";
+            return "without the broker at %s, %d replicas are in step and not drained, and %d are needed"
+                    .formatted(address, report.stayingWithout(id), report.number("majority"));
         }
     }
 

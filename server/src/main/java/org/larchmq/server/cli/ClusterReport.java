@@ -62,6 +62,15 @@ record ClusterReport(Map<String, String> cluster, List<Map<String, String>> brok
         return isServing() && inStepWithout(id) >= number("majority");
     }
 
+    /** As {@link #inStepWithout}, and without those that are drained: they have been told that they may be stopped. */
+    long stayingWithout(String id) {
+        return brokers.stream()
+                .filter(broker ->
+                        votes(broker) && isInStep(broker) && !broker.get("id").equals(id))
+                .filter(broker -> !"true".equals(broker.get("drained")))
+                .count();
+    }
+
     Optional<Map<String, String>> broker(String id) {
         return brokers.stream().filter(broker -> id.equals(broker.get("id"))).findFirst();
     }

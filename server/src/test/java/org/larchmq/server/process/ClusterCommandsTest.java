@@ -142,4 +142,10 @@ class ClusterCommandsTest {
         assertThat(back.process.awaitExit()).isZero();
         assertThat(back.process.errors()).contains("was removed from cluster 'test'");
     }
+
+    @Test
+    void twoOfThreeBrokersAreNotBothToldThatTheyMayStop() throws Exception {
+        assertThat(cluster(brokers.get(1), "drain")).startsWith("exit code 0\n");
+        assertThat(cluster(brokers.get(2), "drain", "--timeout", "2")).startsWith("exit code 1\n");
+    }
 }

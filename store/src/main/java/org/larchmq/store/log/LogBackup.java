@@ -1,5 +1,6 @@
 package org.larchmq.store.log;
 
+import java.util.List;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.ReadPace;
@@ -32,9 +33,17 @@ public final class LogBackup implements AutoCloseable {
     }
 
     private SegmentFiles segments() {
-        SegmentFiles found = new SegmentFiles(source, directory, 0, () -> 0);
-        found.load();
-        return found;
+        while (true) {
+            List<String> before = source.list(directory);
+            SegmentFiles found = new SegmentFiles(source, directory, 0, () -> 0);
+            try {
+                found.load();
+                return found;
+            } catch (StoreException e) {
+                found.close();
+                if (source.list(directory).containsAll(before)) throw e; // otherwise the broker has just deleted one
+            }
+        }
     }
 
     /**

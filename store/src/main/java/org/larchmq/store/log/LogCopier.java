@@ -41,7 +41,7 @@ final class LogCopier {
         boolean begins = begins(range);
         boolean inHead = check(range);
         try {
-            if (begins) beginSegment(range.segment());
+            if (begins) beginSegment(range);
             Segment segment = files.last();
             space.require(range.from() + range.bytes().remaining());
             segment.write(range.bytes().duplicate(), range.from());
@@ -104,9 +104,10 @@ final class LogCopier {
         return entries.epoch();
     }
 
-    private void beginSegment(SegmentShape shape) {
-        space.prepareNext(shape.baseOffset(), 0);
-        Segment begun = space.advance(shape);
+    private void beginSegment(LogRange range) {
+        space.prepareNext(range.segment().baseOffset(), 0);
+        Segment begun =
+                space.advance(range.segment(), range.from() + range.bytes().remaining());
         appender.copied(begun, begun.firstEntryOffset(), appender.epoch());
     }
 

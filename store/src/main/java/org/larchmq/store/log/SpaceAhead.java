@@ -124,9 +124,17 @@ final class SpaceAhead {
         return advance(prepared -> files.begin(prepared, notFirst));
     }
 
-    /** Makes it the current one as another replica's log has it; see the overload. */
-    Segment advance(SegmentShape shape) {
-        return advance(prepared -> files.begin(prepared, shape));
+    /**
+     * Makes it the current one as another replica's log has it, with room up to an offset; see the overload.
+     *
+     * @throws StoreException DISK_FULL, and the segment has not begun: an empty one would lack its head
+     */
+    Segment advance(SegmentShape shape, long roomTo) {
+        return advance(prepared -> {
+            Segment shaped = prepared.as(shape);
+            while (shaped.allocatedTo() < roomTo) extend(shaped);
+            return files.begin(shaped, shape);
+        });
     }
 
     private Segment advance(UnaryOperator<Segment> beginning) {

@@ -3,11 +3,14 @@ package org.larchmq.store.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.SimulatedDisk;
@@ -70,6 +73,25 @@ class LogBackupTest {
         }
         try (LogBackup backup = new LogBackup(source.disk(), "commitlog")) {
             assertThatThrownBy(() -> backup.copyTo(emptyDisk(), ReadPace.NONE)).hasMessageContaining("checksum");
+            assertThat(backup.isOvertaken()).isFalse();
+        }
+    }
+
+    @Test
+    void aSegmentMayBeDeletedWhileTheBackupBegins() {
+        write();
+        Disk deleting = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (self, method, args) -> {
+                    if (method.getName().equals("open") && args[0].equals("commitlog/" + Segment.fileName(0))) {
+                        source.log().deleteSegmentsBefore(8192);
+                    }
+                    try {
+                        return method.invoke(source.disk(), args);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        try (LogBackup backup = new LogBackup(deleting, "commitlog")) {
             assertThat(backup.isOvertaken()).isFalse();
         }
     }

@@ -370,4 +370,40 @@ class ReplicaLogTest {
         leader.log().write();
         assertThatThrownBy(() -> leader.copy().read(entry + 40, 100)).hasMessageContaining("DAMAGED_ENTRY");
     }
+
+    @Test
+    void aSegmentThatFoundNoRoomDoesNotKeepOutTheNextLeaders() {
+        meetAFullDiskAtTheSecondSegment();
+        Replica third = ReplicaFixture.open(new SimulatedDisk(3));
+        copyFirstSegment(third);
+        Replica next = ReplicaFixture.open(third.disk().afterProcessDeath()); // so that it draws another salt
+        ReplicaFixture.lead(next, 2);
+        ReplicaFixture.pullAll(follower, next, random);
+        ReplicaFixture.assertSame(next, follower, "after the full disk");
+    }
+
+    @Test
+    void aReplicaThatLeadsAfterAFullDiskWritesAHead() {
+        meetAFullDiskAtTheSecondSegment();
+        ReplicaFixture.lead(follower, 2);
+        List<Byte> types = new ArrayList<>();
+        follower.copy().visit(4096, Long.MAX_VALUE, 1, (offset, size, type, epoch, millis, payload) -> types.add(type));
+        assertThat(types).containsExactly(ReplicaFixture.HEAD);
+    }
+
+    private void meetAFullDiskAtTheSecondSegment() {
+        ReplicaFixture.lead(leader, 1);
+        ReplicaFixture.write(leader, random, 40);
+        copyFirstSegment(follower);
+        follower.disk().capacity(follower.disk().heldBytes());
+        assertThatThrownBy(() -> follower.copy().append(leader.copy().read(4096, 4096)))
+                .hasMessageContaining("DISK_FULL");
+        follower.disk().capacity(1 << 20);
+    }
+
+    private void copyFirstSegment(Replica to) {
+        while (to.copy().endOffset() < 4096)
+            to.copy().append(leader.copy().read(to.copy().endOffset(), 4096));
+        to.flush();
+    }
 }

@@ -333,7 +333,7 @@ final class Leader extends Role {
     boolean isInStep(ReplicaId replica, long now) {
         if (replica.equals(self.id())) return true;
         Progress progress = followers.get(replica);
-        return progress != null && progress.isInStep() && !isSilent(progress, now);
+        return progress != null && progress.isInStep(now - self.timing.leaseNanos() / 2) && !isSilent(progress, now);
     }
 
     private boolean isSilent(Progress progress, long now) {

@@ -13,6 +13,7 @@ final class Progress {
     private int pressure;
     private long flushed;
     private long toldMark;
+    private long toldAt = Long.MIN_VALUE, keptUpAt = Long.MIN_VALUE; // of this mark, and of the one before
     private long measuredEnd = Long.MAX_VALUE;
     private long measuredSince;
     private long confirmNanos;
@@ -88,6 +89,9 @@ final class Progress {
         waiting = null;
         answer = number;
         answeredAt = now;
+        if (flushed < toldMark) return;
+        keptUpAt = toldAt;
+        toldAt = now;
         toldMark = mark;
     }
 
@@ -99,8 +103,8 @@ final class Progress {
         return heardAt;
     }
 
-    /** Whether it has on its disk what was committed when it heard the leader last. */
-    boolean isInStep() {
-        return matched && !repairing && flushed >= toldMark;
+    /** Whether it has on its disk what was committed at some time after a given one. */
+    boolean isInStep(long since) {
+        return matched && !repairing && (flushed >= toldMark || keptUpAt > since);
     }
 }

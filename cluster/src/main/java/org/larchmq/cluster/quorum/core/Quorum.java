@@ -238,16 +238,14 @@ public final class Quorum {
     // ---- what operators want
 
     /**
-     * Has another voter lead. Nothing may be appended any more; this replica serves nobody from now on.
+     * Has another voter lead. Nothing may be appended any more; this replica serves nobody from now on, and waits for a
+     * while until the other has its whole log.
      *
      * @return why it does not; empty when it does
      */
     public Optional<String> handOver(ReplicaId to, long now) {
         if (!(role instanceof Leader leader)) return Optional.of(notLeading());
-        if (!self.log.voters().contains(to) || !leader.isInStep(to, now)) {
-            return Optional.of(
-                    "Replica " + to + " cannot lead now: it is no voter, or not in step. Wait until it is in step");
-        }
+        if (!self.log.voters().contains(to)) return Optional.of("Replica " + to + " cannot lead: it is no voter");
         leader.handOver(to, now);
         return Optional.empty();
     }

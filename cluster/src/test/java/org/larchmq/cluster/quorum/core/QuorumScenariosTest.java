@@ -655,4 +655,20 @@ class QuorumScenariosTest {
             cluster.runUntil("a leader serves", PATIENCE, () -> cluster.serving() != null);
         });
     }
+
+    @Test
+    void aSpareFollowerThatKeepsUpIsInStepAllTheTime() {
+        Story story = new Story(3, Rules::new);
+        SimulatedCluster cluster = story.cluster;
+        cluster.messageMillis = () -> 0.1;
+        cluster.flushMillis = () -> 0.5;
+        for (int step = 0; step < 1_000; step++) {
+            if (step % 100 == 0) story.write(story.leader, 1);
+            cluster.run(0.1);
+            for (SimulatedReplica other : story.others(story.leader)) {
+                assertThat(story.leader.quorum.isInStep(other.id, cluster.clock(story.leader)))
+                        .isTrue();
+            }
+        }
+    }
 }
