@@ -1,5 +1,7 @@
 package org.larchmq.broker.order;
 
+import java.util.function.LongPredicate;
+
 /** One key of which something is held or waits; see {@link KeyOrder}, which alone changes it. */
 final class Key<C extends Taker> {
     final int hash;
@@ -15,10 +17,12 @@ final class Key<C extends Taker> {
     long restsUntilMillis;
     /** When it is looked at whether its rest is over. */
     long looksAtMillis;
-    /** The message for which it rests. */
+    /** The first message for which it rests. */
     long restsFor;
+    /** When the back-off of that message is over. */
+    private long firstRestsUntilMillis;
     /** The message whose back-off ends last. */
-    long restsLongestFor;
+    private long restsLongestFor;
     /** Whether an administrator has had it go on since it was parked, so that attempts before that do not count. */
     boolean retried;
     /** The holder in whose list of stalled keys it is; null for none. */
@@ -89,6 +93,30 @@ final class Key<C extends Taker> {
 
     boolean isResting() {
         return restsUntilMillis != 0;
+    }
+
+    /** Takes note of a message's back-off. Returns whether the key rests longer because of it. */
+    boolean restFor(long place, long untilMillis) {
+        if (!isResting() || place <= restsFor) {
+            restsFor = place;
+            firstRestsUntilMillis = untilMillis;
+        }
+        if (untilMillis <= restsUntilMillis) return false;
+        restsLongestFor = place;
+        restsUntilMillis = untilMillis;
+        return true;
+    }
+
+    /** Drops the back-offs of messages that have expired or were removed, and ends the rest when it is over. */
+    void reviewRest(LongPredicate isSettled, long nowMillis) {
+        if (isSettled.test(restsFor)) {
+            restsFor = restsLongestFor;
+            firstRestsUntilMillis = restsUntilMillis;
+        } else if (isSettled.test(restsLongestFor)) {
+            restsLongestFor = restsFor;
+            restsUntilMillis = Math.min(restsUntilMillis, firstRestsUntilMillis);
+        }
+        if (restsUntilMillis <= nowMillis || isSettled.test(restsFor)) restsUntilMillis = 0;
     }
 
     /** Null when nothing of the lane has waited in the line. */

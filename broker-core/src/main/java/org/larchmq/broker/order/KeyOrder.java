@@ -240,8 +240,7 @@ public final class KeyOrder<C extends Taker> {
         await(key, place, everything);
         key.closed |= hasFailed;
         key.retried &= !hasFailed;
-        if (restsUntilMillis > key.restsUntilMillis) rest(key, place, restsUntilMillis);
-        else if (restsUntilMillis > 0) key.restsFor = Math.min(key.restsFor, place);
+        if (restsUntilMillis > 0) rest(key, place, restsUntilMillis);
         if (key.held == 0) free(key);
         else goOn(key);
         return true;
@@ -269,9 +268,7 @@ public final class KeyOrder<C extends Taker> {
     }
 
     private void rest(Key<C> key, long place, long untilMillis) {
-        if (key.restsUntilMillis == 0 || place < key.restsFor) key.restsFor = place;
-        key.restsLongestFor = place;
-        key.restsUntilMillis = untilMillis;
+        if (!key.restFor(place, untilMillis)) return;
         resting.lookAt(key, 0); // and from then on now and again, since its message may be removed
         turns.restBegins();
     }
@@ -279,13 +276,9 @@ public final class KeyOrder<C extends Taker> {
     /** Ends the back-offs that have passed. Returns when the next one does, {@link Long#MAX_VALUE} for never. */
     public long endRests(long nowMillis) {
         for (Key<C> key = resting.poll(nowMillis); key != null; key = resting.poll(nowMillis)) {
-            if (turns.isSettled(key.restsFor)) key.restsFor = key.restsLongestFor;
-            if (key.restsUntilMillis > nowMillis && !turns.isSettled(key.restsFor)) {
-                resting.lookAt(key, Math.min(key.restsUntilMillis, nowMillis + LOOK_AGAIN_MILLIS));
-            } else {
-                key.restsUntilMillis = 0;
-                goOn(key);
-            }
+            key.reviewRest(turns::isSettled, nowMillis);
+            if (key.isResting()) resting.lookAt(key, Math.min(key.restsUntilMillis, nowMillis + LOOK_AGAIN_MILLIS));
+            else goOn(key);
         }
         return resting.nextMillis();
     }

@@ -210,4 +210,19 @@ class KeyedFailuresTest extends KeyedQueue {
         broker.run();
         assertThat(got(second)).containsExactly(1L);
     }
+
+    @Test
+    void theLongBackOffOfTheSecondEndsWhenItHasExpired() {
+        consume(first, 2);
+        send(1, "a");
+        byte[] mortal = SimulatedClient.message(7, 2, new byte[10], true, 4, clock.currentTimeMillis() + 5000);
+        producer.send(producer.queue("orders"), SimulatedClient.keyed("a", mortal), code -> {});
+        broker.run();
+        first.session.giveBack(1, 2, new OnReturn(3_600_000, "", ""));
+        first.session.giveBack(1, 1, new OnReturn(30_000, "", ""));
+        broker.run();
+        consume(second, 10);
+        for (int i = 0; i < 6; i++) broker.advance(10_000);
+        assertThat(got(second)).containsExactly(1L);
+    }
 }
