@@ -105,6 +105,6 @@ final class Progress {
 
     /** Whether it has on its disk what was committed at some time after a given one. */
     boolean isInStep(long since) {
-        return matched && !repairing && (flushed >= toldMark || keptUpAt > since);
+        return matched && !repairing && (flushed >= toldMark ? toldAt : keptUpAt) > since;
     }
 }

@@ -671,4 +671,15 @@ class QuorumScenariosTest {
             }
         }
     }
+
+    @Test
+    void aFollowerThatReachesTheMarkOfAMinuteAgoIsNotInStep() {
+        long second = 1_000_000_000L;
+        Progress progress = new Progress();
+        progress.matched(true);
+        progress.answered(1, 0, 1_000);
+        progress.answered(2, 60 * second, 1_000_000);
+        progress.flushed(1_000, 60 * second); // a Flushed between two fetches
+        assertThat(progress.isInStep(59 * second)).isFalse();
+    }
 }
