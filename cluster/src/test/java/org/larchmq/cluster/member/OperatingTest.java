@@ -113,18 +113,20 @@ class OperatingTest {
 
     @Test
     void aHandOverOutlastsASlowLastFlush() {
-        AtomicBoolean isSlow = new AtomicBoolean();
+        AtomicBoolean wasSlow = new AtomicBoolean();
         TestMember first = startThree(path -> {
-            if (!path.contains("commitlog/0") || !isSlow.getAndSet(false)) return;
+            boolean isLast = StackWalker.getInstance()
+                    .walk(calls -> calls.anyMatch(call -> call.getClassName().equals(Departure.class.getName())));
+            if (!isLast || !path.contains("commitlog/0") || wasSlow.getAndSet(true)) return;
             new CompletableFuture<>()
                     .completeOnTimeout(null, 1_100, TimeUnit.MILLISECONDS)
                     .join(); // the disk's own time
         });
-        first.decided("upgrade"); // nothing is left to flush
+        first.decided("upgrade"); // is answered when the change of voters is committed
         try (SaidInLog log = new SaidInLog()) {
-            isSlow.set(true);
             assertThat(first.decided("move")).startsWith("done=");
             TestMember.await("it hands over", () -> !first.leads());
+            assertThat(wasSlow).isTrue();
             assertThat(log.count("LMQ505")).isZero();
         }
     }
