@@ -110,7 +110,8 @@ public final class MeasureStarts {
     private static String expanded(Path directory) throws IOException {
         StringBuilder path = new StringBuilder();
         try (Stream<Path> jars = Files.list(directory)) {
-            jars.forEach(jar -> path.append(jar).append(File.pathSeparator));
+            jars.filter(file -> file.toString().endsWith(".jar")) // an archive of classes may lie beside them
+                    .forEach(jar -> path.append(jar).append(File.pathSeparator));
         }
         return path.toString();
     }
