@@ -167,8 +167,8 @@ public final class Directory {
         try {
             RecoveredStore leading = store.lead();
             List<Long> others = others(leading, replica, roster);
-            if (!isMember())
-                others = List.of(); // a restored backup: its cluster may still run, and must not be told to stop
+            // the cluster of a restored backup may still run, and must not be told to stop
+            if (!isMember()) others = List.of();
             leading.journal().append(roster.write(new VoterSet(List.of(replica)), others, roster.knownLevel()));
             leading.log().write();
             leading.log().force();

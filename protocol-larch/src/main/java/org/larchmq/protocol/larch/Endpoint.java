@@ -167,7 +167,7 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** Counts a connection in; false when there are too many that have logged in. */
+    /** Counts a connection in; false when there are too many and none of them makes room. */
     boolean opened(ConnectionHandler connection) {
         if (open.incrementAndGet() > maxConnections && !dropOldestNewcomer()) {
             open.decrementAndGet();

@@ -36,8 +36,9 @@ final class Handshake {
         Names.checkClientId(hello.clientId());
         if (hello.user().length() > Names.MAX_NAME_BYTES)
             throw ProtocolException.malformed("the user name is too long");
-        if (hello.user().chars().anyMatch(Character::isISOControl)) // it would come into the log
-        throw ProtocolException.malformed("the user name has a control character");
+        // a refused name comes into the log
+        if (hello.user().chars().anyMatch(Character::isISOControl))
+            throw ProtocolException.malformed("the user name has a control character");
         // Only the broker that serves knows the users for sure, and a client takes a refused login as final.
         if (hello.user().isEmpty() && origin.certificate() == null) authenticate();
         else endpoint.onShard(() -> endpoint.reception().receive(this));

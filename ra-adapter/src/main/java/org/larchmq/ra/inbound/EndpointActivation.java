@@ -104,9 +104,8 @@ public final class EndpointActivation implements Work {
             synchronized (this) {
                 listening = null;
             }
-            failed(
-                    "the connection was lost, or the broker ended the consumer",
-                    null); // a broker that drops each connection must not be flooded
+            // a broker that drops each connection must not be flooded
+            failed("the connection was lost, or the broker ended the consumer", null);
             return;
         }
         try {

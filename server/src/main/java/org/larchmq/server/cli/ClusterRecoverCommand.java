@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "recover",
         description = {
             "Go on with one replica when the majority of a cluster is gone for good. Its broker has to be stopped.",
-            "Says what the replica has and what may be missing, and changes nothing without --accept-loss. The other replicas"
+            "Says what the replica has and what may be missing, and makes no cluster without --accept-loss. The other replicas"
                     + " are refused when they come back."
         },
         mixinStandardHelpOptions = true)

@@ -49,8 +49,7 @@ final class DamageScan {
             long smallest = SegmentHeader.HEADER_BYTES + EntryFormat.HEADER_BYTES;
             addMissing(filesEnd, Math.max(knownFlushed, filesEnd + smallest));
         }
-        // recovery cuts a torn tail; holes in it would make parts of a batch count, such as a commit without its
-        // messages
+        // recovery cuts a torn tail; holes in it could make a commit count without its messages
         damages.removeIf(damage -> files.afterEntry(damage.from()) >= flushed);
         return new Result(entries, validBytes, end, List.copyOf(damages));
     }
