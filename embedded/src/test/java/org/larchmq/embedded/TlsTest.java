@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -40,9 +41,13 @@ class TlsTest {
     }
 
     private static Broker start(ClientCertificates clients) throws BrokerStartException {
+        return start(files, clients);
+    }
+
+    private static Broker start(TlsFiles shown, ClientCertificates clients) throws BrokerStartException {
         BrokerSettings settings = BrokerSettings.defaults(directory.resolve("unused"));
         BrokerSettings encrypted =
-                settings.with(settings.network().withPort(0)).with(new TlsSettings(0, files, clients, false));
+                settings.with(settings.network().withPort(0)).with(new TlsSettings(0, shown, clients, false));
         return Broker.startInMemory(encrypted, CAPACITY_BYTES);
     }
 
@@ -53,6 +58,10 @@ class TlsTest {
 
     private static String uri(String options) {
         return "tls://localhost:" + broker.tlsPort() + "?trust=" + files.certificate() + options;
+    }
+
+    private static String uri(Broker to, Path trust) {
+        return "tls://localhost:" + to.tlsPort() + "?trust=" + trust;
     }
 
     @Test
@@ -93,6 +102,36 @@ class TlsTest {
                 "network.tlsPort",
                 "tcp://");
         refuses("tls://" + where + "?trust=/none.pem", "/none.pem", "does not exist");
+    }
+
+    @Test
+    void anExpiredCertificateIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
+        TlsFiles expired = SelfSigned.write(directory.resolve("expired"), List.of("localhost"), -5, 2);
+        try (Broker late = start(expired, ClientCertificates.NO)) {
+            refuses(uri(late, expired.certificate()), "certificate has expired", "replace its tls.certificate");
+        }
+    }
+
+    @Test
+    void aCertificateThatIsNotValidYetIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
+        TlsFiles future = SelfSigned.write(directory.resolve("future"), List.of("localhost"), 5, 2);
+        try (Broker early = start(future, ClientCertificates.NO)) {
+            refuses(uri(early, future.certificate()), "certificate is not valid yet", "check the clocks");
+        }
+    }
+
+    @Test
+    void anExpiredCertificateOfAClientIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
+        TlsFiles expired = SelfSigned.write(directory.resolve("former"), List.of("former"), -5, 2);
+        String both = Files.readString(others.certificate()) + Files.readString(expired.certificate());
+        Path trust = Files.writeString(directory.resolve("clients.pem"), both);
+        TlsFiles trusting = TlsFiles.of(files.certificate(), files.key(), trust);
+        try (Broker strict = start(trusting, ClientCertificates.REQUIRED)) {
+            String there = uri(strict, files.certificate());
+            connect(there + "&certificate=" + others.certificate() + "&key=" + others.key());
+            String late = there + "&certificate=" + expired.certificate() + "&key=" + expired.key();
+            assertThatThrownBy(() -> connect(late)).isInstanceOf(JMSException.class);
+        }
     }
 
     private static void connect(String uri) throws JMSException {

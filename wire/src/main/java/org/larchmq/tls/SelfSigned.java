@@ -37,6 +37,15 @@ public final class SelfSigned {
      * @throws IOException also when one of the files is there
      */
     public static TlsFiles write(Path directory, List<String> names, int days) throws IOException {
+        return write(directory, names, 0, days);
+    }
+
+    /**
+     * Writes a certificate that is valid from another day than today; see {@link #write(Path, List, int)}.
+     *
+     * @param startsInDays negative for a day in the past
+     */
+    public static TlsFiles write(Path directory, List<String> names, int startsInDays, int days) throws IOException {
         Path certificate = directory.resolve("certificate.pem");
         Path key = directory.resolve("key.pem");
         for (Path file : List.of(certificate, key)) {
@@ -46,7 +55,7 @@ public final class SelfSigned {
         Path made = directory.resolve("keytool-" + UUID.randomUUID() + ".p12");
         String password = UUID.randomUUID().toString();
         try {
-            keytool(made, password, names, days);
+            keytool(made, password, names, startsInDays, days);
             KeyStore store = KeyStore.getInstance("PKCS12");
             try (InputStream in = Files.newInputStream(made)) {
                 store.load(in, password.toCharArray());
@@ -62,7 +71,8 @@ public final class SelfSigned {
         return TlsFiles.of(certificate, key, certificate);
     }
 
-    private static void keytool(Path store, String password, List<String> names, int days) throws IOException {
+    private static void keytool(Path store, String password, List<String> names, int startsInDays, int days)
+            throws IOException {
         List<String> alternatives = new ArrayList<>();
         for (String name : names) alternatives.add((name.matches(ADDRESS) ? "ip:" : "dns:") + name);
         Path program = Path.of(System.getProperty("java.home"), "bin", "keytool");
@@ -75,6 +85,8 @@ public final class SelfSigned {
                         "EC",
                         "-groupname",
                         "secp256r1",
+                        "-startdate",
+                        (startsInDays < 0 ? "" : "+") + startsInDays + "d",
                         "-validity",
                         "" + days,
                         "-dname",
