@@ -20,7 +20,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Has the certificates and keys of files that may change: connections that are made after a change use what the files hold
@@ -83,7 +83,7 @@ public final class CurrentTls {
             SSLContext context = SSLContext.getInstance("TLS");
             X509Certificate shown = own == null ? null : own.chain[0];
             var trust = trustManagers(now);
-            if (peers != null) trust[0] = new CheckedTrust((X509TrustManager) trust[0], peers, shown);
+            trust[0] = new CheckedTrust((X509ExtendedTrustManager) trust[0], peers, shown);
             context.init(own == null ? null : keyManagers(own), trust, null);
             last = new Tls(context, shown);
         } catch (GeneralSecurityException | IOException e) {

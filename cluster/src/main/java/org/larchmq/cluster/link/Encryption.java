@@ -7,6 +7,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
@@ -52,6 +54,10 @@ final class Encryption {
                     + " speaks no TLS. Remedy: use TLS on all brokers of a cluster, or on none";
         }
         String message = String.valueOf(failure.getMessage()).replaceAll("\\p{Cntrl}", " ");
+        if (isOutOfDate(failure)) {
+            return "the certificate of " + peer + " has expired or is not valid yet (" + message
+                    + "). Remedy: replace its tls.certificate, which needs no restart, or correct the clocks";
+        }
         boolean isCertificate = failure.getCause() instanceof CertificateException || message.contains("certificate");
         if (!(failure instanceof SSLException) || !isCertificate) return null;
         String what = message.contains("Received fatal alert")
@@ -59,5 +65,12 @@ final class Encryption {
                 : peer + " is not accepted as a member (" + message + ")";
         return what + ". Remedy: use certificates for server and client authentication that tls.trust signs and"
                 + " cluster.members names, on all brokers";
+    }
+
+    private static boolean isOutOfDate(Throwable failure) {
+        for (Throwable e = failure; e != null; e = e.getCause()) {
+            if (e instanceof CertificateExpiredException || e instanceof CertificateNotYetValidException) return true;
+        }
+        return false;
     }
 }
