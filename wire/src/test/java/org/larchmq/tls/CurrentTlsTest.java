@@ -102,6 +102,29 @@ class CurrentTlsTest {
     }
 
     @Test
+    void aValidCertificateIsNotReplacedByOneThatIsOutOfDate() throws Exception {
+        TlsFiles expired = SelfSigned.write(directory.resolve("expired"), List.of("localhost"), -5, 2);
+        TlsFiles future = SelfSigned.write(directory.resolve("future"), List.of("localhost"), 5, 2);
+        CurrentTls tls = new CurrentTls(show(expired));
+        Tls atTheStart = tls.read(); // there is no better one yet
+        show(files);
+        Tls valid = tls.read();
+        assertThat(valid).isNotSameAs(atTheStart);
+
+        show(expired);
+        assertThatThrownBy(tls::read).isInstanceOf(TlsException.class).hasMessageContainingAll("expired at", "Remedy");
+        show(future);
+        assertThatThrownBy(tls::read).isInstanceOf(TlsException.class).hasMessageContaining("not valid before");
+        assertThat(tls.last()).isSameAs(valid);
+    }
+
+    /** Copies a certificate and its key to the same file each time. */
+    private TlsFiles show(TlsFiles shown) throws IOException {
+        String both = Files.readString(shown.certificate()) + Files.readString(shown.key());
+        return TlsFiles.of(Files.writeString(directory.resolve("shown.pem"), both), null, null);
+    }
+
+    @Test
     void whatCannotBeUsedIsNamedWithTheRemedy() throws Exception {
         Path certificate = files.certificate();
         Path other = directory.resolve("other.pem");
