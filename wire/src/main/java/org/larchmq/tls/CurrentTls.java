@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -68,7 +69,8 @@ public final class CurrentTls {
     /**
      * Reads the files, and returns the same as before unless they have changed.
      *
-     * @throws TlsException when they cannot be used; {@link #last} stays as it is
+     * @throws TlsException when they cannot be used, or would replace a valid certificate by one that is out of date;
+     *     {@link #last} stays as it is
      */
     public synchronized Tls read() throws TlsException {
         Contents now = new Contents(
@@ -79,6 +81,7 @@ public final class CurrentTls {
                 password(files.trustPassword(), "trusted certificates"));
         if (now.isSame(contents)) return last;
         Identity own = files.certificate() == null ? null : identity(now);
+        if (own != null && last != null) checkReplacement(last.certificate(), own.chain[0]);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             X509Certificate shown = own == null ? null : own.chain[0];
@@ -91,6 +94,24 @@ public final class CurrentTls {
         }
         contents = now;
         return last;
+    }
+
+    /** Keeps a valid certificate in use: the other ends would refuse one that is out of date. */
+    private void checkReplacement(X509Certificate old, X509Certificate next) throws TlsException {
+        Instant now = Instant.now();
+        if (!isValid(old, now) || isValid(next, now)) return;
+        Instant from = next.getNotBefore().toInstant();
+        Instant until = next.getNotAfter().toInstant();
+        String why = now.isBefore(from)
+                ? "is not valid before " + from + ". Remedy: wait until then, or correct the clock"
+                : "expired at " + until + ". Remedy: replace it with a valid one";
+        throw unusable(files.certificate(), new GeneralSecurityException("has a certificate that " + why));
+    }
+
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        return !now.isBefore(from) && !now.isAfter(until);
     }
 
     private static KeyManager[] keyManagers(Identity own) throws GeneralSecurityException, IOException {
