@@ -1,6 +1,7 @@
 package org.larchmq.server;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,6 +53,16 @@ public final class LarchProcess implements AutoCloseable {
     public static LarchProcess mainOf(Path scratch, Class<?> main, String... arguments) throws IOException {
         List<String> command = command(arguments);
         command.set(command.indexOf(MAIN), main.getName());
+        return start(scratch, new ProcessBuilder(command));
+    }
+
+    /** Main of the class path of this test, without the jars whose names begin with a prefix. */
+    public static LarchProcess mainWithout(Path scratch, String jarPrefix, String... arguments) throws IOException {
+        List<String> command = command(arguments);
+        int at = command.indexOf("-cp") + 1;
+        List<String> kept = new ArrayList<>(List.of(command.get(at).split(File.pathSeparator)));
+        kept.removeIf(entry -> new File(entry).getName().startsWith(jarPrefix));
+        command.set(at, String.join(File.pathSeparator, kept));
         return start(scratch, new ProcessBuilder(command));
     }
 
