@@ -1,9 +1,11 @@
 package org.larchmq.server;
 
 import java.util.Locale;
+import java.util.Optional;
 import org.larchmq.server.cli.ExitCodes;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.output.LogAppender;
+import org.larchmq.server.process.MissingJar;
 
 /** The program behind {@code bin/larchmq}. */
 public final class Main {
@@ -15,11 +17,22 @@ public final class Main {
         int exitCode;
         try {
             exitCode = LarchCommand.commandLine(arguments).execute(arguments);
+            LogAppender.closeLog();
         } catch (Error e) { // threads that are left would keep a process alive that does nothing
-            System.err.println("larchmq: unexpected " + e);
-            exitCode = ExitCodes.BROKER_FAILED;
+            exitCode = report(e);
         }
-        LogAppender.closeLog();
         System.exit(exitCode);
+    }
+
+    /** Returns the exit code. */
+    private static int report(Error failure) {
+        Optional<String> missing = MissingJar.explain(failure);
+        System.err.println("larchmq: " + missing.orElse("unexpected " + failure));
+        try {
+            LogAppender.closeLog();
+        } catch (LinkageError e) {
+            // without the jars of the log there is no log to close
+        }
+        return missing.isPresent() ? ExitCodes.FAILED : ExitCodes.BROKER_FAILED;
     }
 }

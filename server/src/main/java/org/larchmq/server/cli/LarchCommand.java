@@ -8,6 +8,7 @@ import java.util.Set;
 import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.MissingJar;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -109,7 +110,8 @@ public final class LarchCommand implements Runnable {
     private int failed(Exception e, CommandLine command, ParseResult parsed) {
         PrintWriter err = command.getErr();
         boolean expected = e.getMessage() != null && !isMistakeOfOurs(e);
-        err.println("larchmq: " + (expected ? e.getMessage() : "unexpected " + e + "; --debug shows where"));
+        String said = expected ? e.getMessage() : "unexpected " + e + "; --debug shows where";
+        err.println("larchmq: " + MissingJar.explain(e).orElse(said));
         if (debug) e.printStackTrace(err);
         if (e instanceof CommandException known) return known.exitCode();
         if (e instanceof AdminException refused) return ExitCodes.of(refused.error());

@@ -138,9 +138,15 @@ public final class Administration implements AutoCloseable {
                 sample(services);
             } while (!closed.await(History.SAMPLE_SECONDS, TimeUnit.SECONDS));
         } catch (Exception | LinkageError e) {
-            if (closed.getCount() > 0) LOG.error("LMQ414 Administration has ended; clients are still served", e);
+            if (closed.getCount() > 0) reportEnd(e);
             close();
         }
+    }
+
+    private static void reportEnd(Throwable failure) {
+        Optional<String> missing = MissingJar.explain(failure);
+        if (missing.isEmpty()) LOG.error("LMQ414 Administration has ended; clients are still served", failure);
+        else LOG.error("LMQ414 Administration has ended, and clients are still served: {}", missing.get());
     }
 
     private void sample(Services services) {
