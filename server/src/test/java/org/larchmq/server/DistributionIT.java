@@ -76,6 +76,17 @@ class DistributionIT {
     }
 
     @Test
+    void theDistributionHasAtMost25Megabytes() throws IOException {
+        try (Stream<Path> files = Files.walk(HOME)) {
+            long bytes = files.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().contains(".jsa")) // share-classes makes them after installation
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+            assertThat(bytes).isLessThanOrEqualTo(25_000_000L);
+        }
+    }
+
+    @Test
     void aBrokerRunsFromAnyDirectoryThroughASymbolicLink() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("larchmq"), HOME.resolve("bin/larchmq"));
         ProcessBuilder builder = new ProcessBuilder(
