@@ -10,6 +10,7 @@ import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -20,6 +21,10 @@ import org.larchmq.wire.Protocol;
 /** Has the connection to one broker encrypted, whose certificate must be valid for its name in the URI. */
 final class Encryption {
     private static final int BUFFER_BYTES = 32 * 1024;
+    // the JDK tells alerts apart in its messages only
+    private static final Pattern REFUSED_CERTIFICATE = Pattern.compile("certificate_(unknown|expired)|unknown_ca");
+    private static final Pattern NOTHING_IN_COMMON =
+            Pattern.compile("protocol[_ ]version|handshake_failure|insufficient_security|No appropriate protocol");
 
     private final CurrentTls tls;
     private final String host;
@@ -91,8 +96,21 @@ final class Encryption {
             return "the broker wants a certificate of the client that it trusts (" + said
                     + "). Remedy: name its files with" + " the options certificate and key";
         }
-        if (has(e, EOFException.class)) return "the broker has ended the handshake; its log may say why";
-        return "the TLS handshake has failed: " + said;
+        if (REFUSED_CERTIFICATE.matcher(said).find()) {
+            return "the broker does not accept the client's certificate (" + said
+                    + "). Remedy: use one that has not expired and that the broker's tls.trust signs";
+        }
+        if (NOTHING_IN_COMMON.matcher(said).find()) {
+            return "client and broker seem to have no version of TLS or no cipher in common (" + said
+                    + "). Remedy: allow TLS 1.3 or 1.2 with ECDHE and AES-GCM in both JVMs; see"
+                    + " jdk.tls.client.protocols and jdk.tls.disabledAlgorithms";
+        }
+        if (has(e, EOFException.class)) {
+            return "the broker has ended the handshake. Remedy: look for the reason in its log, and check that this"
+                    + " port is its network.tlsPort";
+        }
+        return "the TLS handshake has failed (" + said
+                + "). Remedy: look for the reason in the broker's log, or run with -Djavax.net.debug=ssl:handshake";
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> type) {
