@@ -6,9 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,7 +26,9 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsFiles;
 
 /** TLS between the client and a broker, both as they are. */
@@ -131,6 +140,65 @@ class TlsTest {
             connect(there + "&certificate=" + others.certificate() + "&key=" + others.key());
             String late = there + "&certificate=" + expired.certificate() + "&key=" + expired.key();
             assertThatThrownBy(() -> connect(late)).isInstanceOf(JMSException.class);
+        }
+    }
+
+    @Test
+    void theSpellingsOfOtherBrokersAskForTls() {
+        sendsAndReceives(uri("").replace("tls://", "ssl://"));
+        sendsAndReceives(uri("&sslEnabled=true").replace("tls://", "tcp://"));
+    }
+
+    @Test
+    void anRsaCertificateIsTrustedThroughItsChain() throws Exception {
+        TlsFiles signed = SignedChain.write(directory.resolve("signed"));
+        try (Broker rsa = start(signed, ClientCertificates.NO)) {
+            sendsAndReceives(uri(rsa, signed.trust()));
+            assertThat(cipherOfTls12(rsa, signed.trust())).startsWith("TLS_ECDHE_RSA_");
+        }
+    }
+
+    @Test
+    void messagesGoThroughTls12() throws Exception {
+        assertThat(cipherOfTls12(broker, files.certificate())).startsWith("TLS_ECDHE_ECDSA_");
+    }
+
+    /** Sends a message through a relay that speaks only TLS 1.2: the client's versions are fixed for the whole JVM. */
+    private static String cipherOfTls12(Broker to, Path trust) throws Exception {
+        Tls trusting = new CurrentTls(TlsFiles.of(null, null, trust)).read();
+        SSLSocketFactory sockets = trusting.context().getSocketFactory();
+        try (var relay = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                var encrypted = (SSLSocket) sockets.createSocket("127.0.0.1", to.tlsPort())) {
+            encrypted.setEnabledProtocols(new String[] {"TLSv1.2"});
+            encrypted.startHandshake();
+            String cipher = encrypted.getSession().getCipherSuite();
+            inBackground(() -> {
+                try (Socket plain = relay.accept()) {
+                    inBackground(() -> copy(plain, encrypted));
+                    return copy(encrypted, plain);
+                }
+            });
+            sendsAndReceives("tcp://127.0.0.1:" + relay.getLocalPort());
+            return cipher;
+        }
+    }
+
+    private static long copy(Socket from, Socket to) throws IOException {
+        return from.getInputStream().transferTo(to.getOutputStream());
+    }
+
+    private static void inBackground(Callable<Long> untilItsSocketCloses) {
+        Thread thread = new Thread(new FutureTask<>(untilItsSocketCloses), "relay");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void sendsAndReceives(String uri) {
+        try (JMSContext context = new LarchConnectionFactory(uri).createContext()) {
+            var queue = context.createTemporaryQueue();
+            context.createProducer().send(queue, "hello");
+            var consumer = context.createConsumer(queue);
+            assertThat(consumer.receiveBody(String.class, 30_000)).isEqualTo("hello");
         }
     }
 
