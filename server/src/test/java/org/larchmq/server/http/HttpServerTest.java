@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Shop;
 import org.larchmq.server.config.AdminSettings;
@@ -199,6 +200,31 @@ class HttpServerTest {
                             .toString()
                             .contains("status=ok"));
         }
+    }
+
+    @Test
+    void aCertificateThatCannotBeUsedShowsInMetricAndCheck() throws Exception {
+        TlsFiles own = SelfSigned.write(data.resolve("broker"), List.of("127.0.0.1"), 300);
+        TlsFiles expired = SelfSigned.write(data.resolve("expired"), List.of("127.0.0.1"), -5, 2);
+        TlsSettings tls = new TlsSettings(0, own, TlsSettings.ClientCertificates.NO, false);
+        Node node = new Node(BrokerSettings.defaults(data).with(tls));
+        Configuration configuration =
+                Configuration.load(Optional.empty(), Map.of(), List.of(Configuration.Given.parse("admin.port=0")));
+        Services services = Services.of(node, configuration, () -> configuration, "");
+        var valid = services.monitor().readCertificate().orElseThrow();
+
+        Files.copy(expired.certificate(), own.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(expired.key(), own.key(), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(services.monitor().readCertificate()).containsSame(valid); // as a broker does every 10 seconds
+        try (AdminPorts ports = AdminPorts.bind(configuration.admin());
+                AutoCloseable server = new HttpServer(ports, services, HttpServer.REQUEST_TIME)::stop) {
+            String metrics = raw(ports.url(), "GET /metrics HTTP/1.0\r\n\r\n");
+            assertThat(metrics).contains("larchmq_certificate_unusable 1.0");
+            String checks = raw(ports.url(), "GET /health/checks HTTP/1.0\r\n\r\n");
+            assertThat(checks).containsPattern("\"certificate\" ?: ?\"critical\"");
+        }
+        var reading = services.monitor().read();
+        assertThat(services.monitor().checks(reading).toString()).contains("certificate.pem", "expired at");
     }
 
     @Test
