@@ -1,0 +1,97 @@
+package org.larchmq.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.json.Json;
+
+/** {@code larchmq context}, with the certificates of {@code larchmq tls self-signed}. */
+class ContextCommandTest {
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void keepContextsApart() {
+        System.setProperty(Contexts.FILE_PROPERTY, file("contexts.json"));
+    }
+
+    @AfterEach
+    void forgetContexts() {
+        System.clearProperty(Contexts.FILE_PROPERTY);
+    }
+
+    private String file(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private static String ok(String... words) {
+        Ran ran = AdministeredBroker.run(words);
+        assertThat(ran.exitCode()).as(ran.toString()).isZero();
+        return ran.out();
+    }
+
+    private static void fails(int exitCode, String said, String... words) {
+        Ran ran = AdministeredBroker.run(words);
+        assertThat(ran.exitCode()).as(ran.toString()).isEqualTo(exitCode);
+        assertThat(ran.err()).contains(said);
+    }
+
+    /** Returns the names, the current one with a star. */
+    private static List<String> listed() {
+        byte[] json = ok("context", "list", "-o", "json").getBytes(UTF_8);
+        return Json.objects(Json.readObject(json).get("items")).stream()
+                .map(row -> row.get("name") + (Boolean.TRUE.equals(row.get("current")) ? "*" : ""))
+                .toList();
+    }
+
+    private void add(String name, String url) {
+        String trust = "--trust=" + file("broker/certificate.pem");
+        String certificate = "--certificate=" + file("ann/certificate.pem");
+        ok("context", "add", name, "--url", url, trust, certificate, "--key=" + file("ann/key.pem"));
+    }
+
+    @Test
+    void contextsAreAddedUsedListedAndRemoved() throws Exception {
+        ok("tls", "self-signed", file("broker"));
+        ok("tls", "self-signed", file("ann"), "--name", "ann");
+        String[] settings = {
+            "admin.tls=true",
+            "tls.certificate=" + file("broker/certificate.pem"),
+            "tls.key=" + file("broker/key.pem"),
+            "tls.trust=" + file("ann/certificate.pem"),
+            "tls.clientCertificates=required",
+            "tls.userFromSubject=CN=${user}"
+        };
+        try (var broker = new AdministeredBroker(directory.resolve("data"), settings).start()) {
+            broker.call("user set", "user", "ann", "roles", List.of("viewer"));
+            add("live", broker.administration.url());
+            add("test", broker.administration.url());
+            assertThat(listed()).containsExactly("live", "test*");
+
+            ok("context", "use", "live");
+            assertThat(listed()).containsExactly("live*", "test");
+            assertThat(ok("whoami")).contains("ann");
+
+            ok("context", "remove", "live");
+            assertThat(listed()).containsExactly("test");
+            fails(ExitCodes.USAGE, "no broker is named", "whoami");
+            fails(ExitCodes.USAGE, "there is no context 'live'", "context", "use", "live");
+        }
+    }
+
+    @Test
+    void selfSignedSaysHowToUseItsFilesAndReplacesNone() {
+        String said = ok("tls", "self-signed", file("tls"), "--name", "mq.example.org,10.0.0.1");
+        assertThat(said).contains("tls.key=" + file("tls/key.pem"));
+        assertThat(said).contains("tls://mq.example.org?trust=" + file("tls/certificate.pem"));
+        fails(ExitCodes.FAILED, "is there already", "tls", "self-signed", file("tls"));
+    }
+}
