@@ -151,7 +151,7 @@ final class AckWindow extends Rig {
             noteKill(byDefault, exact);
             if (exact.mostAfterOne() > 1) failed("autoAckWindow=1 repeats more than the message in hand");
         }
-        running.stop(STOP_LIMIT);
+        checkAndStop(running);
     }
 
     private void noteKill(Pair... pairs) {

@@ -9,6 +9,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -17,17 +19,27 @@ import org.larchmq.bench.support.Json;
 
 /** The HTTP API of a rig's broker, as the owner of its data directory. */
 final class AdminApi {
+    private static final Pattern NEGATIVE = Pattern.compile("\"\\w+\":-");
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Path data;
+    private final List<String> prefix;
 
     AdminApi(Path data) {
+        this(data, List.of());
+    }
+
+    /** @param prefix the command that enters the broker's network, where {@link #get} then runs curl; empty for none */
+    AdminApi(Path data, List<String> prefix) {
         this.data = data;
+        this.prefix = prefix;
     }
 
     /** @param path below /api/v1, unless it begins with a slash */
     String get(String path) throws IOException, InterruptedException {
-        return send(path, HttpRequest.newBuilder());
+        return prefix.isEmpty() ? send(path, HttpRequest.newBuilder()) : curl(path);
     }
 
     String post(String path, Map<String, ?> arguments) throws IOException, InterruptedException {
@@ -45,16 +57,38 @@ final class AdminApi {
         return Long.parseLong(found.group(1));
     }
 
+    static String withoutNegative(String path, String answer) {
+        if (NEGATIVE.matcher(answer).find()) throw new RigException("a negative figure in " + path + ": " + answer);
+        return answer;
+    }
+
     private String send(String path, HttpRequest.Builder request) throws IOException, InterruptedException {
-        Properties running = new Properties(); // read each time: port and secret change with every start
-        running.load(new StringReader(Files.readString(data.resolve("broker.properties"))));
-        request.uri(URI.create(running.getProperty("admin") + (path.startsWith("/") ? "" : "/api/v1/") + path));
-        request.header("Authorization", "Bearer " + running.getProperty("secret"))
-                .timeout(Duration.ofMinutes(1));
+        Properties running = running();
+        request.uri(URI.create(url(running, path))).timeout(LIMIT);
+        request.header("Authorization", "Bearer " + running.getProperty("secret"));
         HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 200) throw new RigException(path + ": " + response.body());
-        if (response.body().contains("\":-"))
-            throw new RigException("a negative figure in " + path + ": " + response.body());
-        return response.body();
+        if (response.statusCode() != 200) throw new IOException(path + ": " + response.body());
+        return withoutNegative(path, response.body());
+    }
+
+    private String curl(String path) throws IOException, InterruptedException {
+        Properties running = running();
+        String login = "Authorization: Bearer " + running.getProperty("secret");
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(List.of("curl", "-fsS", "--noproxy", "*", "-H", login, url(running, path)));
+        Shell.Result result = Shell.run(LIMIT, command);
+        if (result.exitCode() != 0) throw new IOException(path + ": " + result.output());
+        return withoutNegative(path, result.output());
+    }
+
+    /** Read each time: port and secret change with every start. */
+    private Properties running() throws IOException {
+        Properties running = new Properties();
+        running.load(new StringReader(Files.readString(data.resolve("broker.properties"))));
+        return running;
+    }
+
+    private static String url(Properties running, String path) {
+        return running.getProperty("admin") + (path.startsWith("/") ? "" : "/api/v1/") + path;
     }
 }

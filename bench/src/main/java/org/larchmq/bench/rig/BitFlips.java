@@ -141,7 +141,7 @@ final class BitFlips extends Rig {
                 .note("bit " + flip.bit())
                 .build());
         List<String> said = new ArrayList<>();
-        Start start = startAndDrain(data, after, said);
+        Start start = startAndDrain(number, data, after, said);
         after.close();
         String outcome = judgeFlip(flip, name, after, start, DamageReports.in(said));
         outcomes.merge("%-28s %s".formatted(flip.kind(), outcome), 1, Integer::sum);
@@ -154,7 +154,7 @@ final class BitFlips extends Rig {
         deleteTree(data);
     }
 
-    private Start startAndDrain(Path data, HistoryWriter after, List<String> said) throws Exception {
+    private Start startAndDrain(int number, Path data, HistoryWriter after, List<String> said) throws Exception {
         BrokerProcess broker = launchBroker(spec(data));
         Start start = Start.AS_USUAL;
         if (!broker.awaitReady(READY_LIMIT)) {
@@ -171,7 +171,8 @@ final class BitFlips extends Rig {
             }
         }
         try {
-            Drain.run(new Client(jndiFactory, spec(data).url(), after), QUEUES, quiet);
+            Figures figures = figures(spec(data)).sampled(number).withDamage();
+            Drain.run(new Client(jndiFactory, spec(data).url(), after), QUEUES, quiet, figures);
             if (!broker.awaitLine(CHECKED, CHECK_LIMIT)) failed("the check for damage did not end: %s", data);
         } finally {
             if (broker.isAlive()) broker.stop(STOP_LIMIT);

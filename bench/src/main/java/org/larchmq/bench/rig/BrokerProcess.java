@@ -158,6 +158,10 @@ final class BrokerProcess implements AutoCloseable {
         return false;
     }
 
+    Spec spec() {
+        return spec;
+    }
+
     double secondsToReady() {
         return (readyNanos - startedNanos) / 1e9;
     }

@@ -120,7 +120,8 @@ final class ClusterLoop extends Rig {
                     "episode %3d/%d   %-14s   longest send %,6d ms   sends %,d   history %,d records",
                     episode, episodes, fault, longestMillis, load.sends(), history.records());
         }
-        Drain.Result drained = load.finish(new Client(jndiFactory, url, history), quiet);
+        Figures figures = figures(cluster.awaitLeader().spec);
+        Drain.Result drained = load.finish(new Client(jndiFactory, url, history), quiet, figures);
         say("drained at the end: %s", new TreeMap<>(drained.messages()));
         sayLongestSends();
         load.conclude(this);

@@ -49,7 +49,7 @@ final class Connections extends Rig {
         ConnectionFactory factory =
                 Jndi.connectionFactory(jndiFactory, broker(work).url(), "ConnectionFactory");
         besideIdleOnes(factory);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
         BrokerProcess limited = startBroker(broker(work.resolve("data"), "network.maxConnections=" + limit));
         pastTheLimit(factory);
         limited.stop(STOP_LIMIT);

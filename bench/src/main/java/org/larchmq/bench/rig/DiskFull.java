@@ -5,7 +5,9 @@ import jakarta.jms.ResourceAllocationException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.larchmq.bench.rig.RecordedSession.Sending;
 import org.larchmq.checker.AckMode;
@@ -86,12 +88,18 @@ final class DiskFull extends Rig {
         int accepted = fill();
         long usableKb = Files.getFileStore(mount).getUsableSpace() >> 10;
         String restart = restartOnTheFullDisk(cycle);
+        // a broker that starts on a full disk may have no room for the file that says where to ask it
+        Figures figures = cycle == 1 ? figures(spec) : Figures.NONE;
+        Map<String, Figures.Shown> before = figures.beforeDrain(List.of(QUEUE, MixedLoad.DLQ));
         var sender = new PersistentSender();
         sender.start();
         Drain.Result drained = Drain.run(client, List.of(QUEUE, MixedLoad.DLQ), quiet);
         long drainedNanos = System.nanoTime();
         double resumedSeconds = sender.awaitAccepted(drainedNanos);
-        Drain.run(client, List.of(QUEUE, MixedLoad.DLQ), quiet);
+        Drain.Result rest = Drain.run(client, List.of(QUEUE, MixedLoad.DLQ), quiet);
+        Map<String, Long> found = new HashMap<>(drained.messages());
+        rest.messages().forEach((queue, messages) -> found.merge(queue, messages, Long::sum));
+        figures.afterDrain(before, found);
         say(
                 "cycle %d   accepted %,d until refused (%,d kB left)   %s   drained %,d   sending resumed %s",
                 cycle,

@@ -31,6 +31,15 @@ final class Drain {
         }
     }
 
+    /** Also compares what it finds with the figures that the broker shows. */
+    static Result run(Client client, List<String> queues, Duration quiet, Figures figures)
+            throws InterruptedException, JMSException {
+        Map<String, Figures.Shown> before = figures.beforeDrain(queues);
+        Result drained = run(client, queues, quiet);
+        figures.afterDrain(before, drained.messages());
+        return drained;
+    }
+
     static Result run(Client client, List<String> queues, Duration quiet) throws JMSException {
         RecordedSession session = client.open("drain", AckMode.CLIENT, e -> {});
         Map<String, Long> messages = new LinkedHashMap<>();

@@ -64,7 +64,7 @@ final class FailoverLoop extends Rig {
                     cycle, cycles, upMillis, running.secondsToReady(), load.sends(), history.records());
             load.awaitMoving();
         }
-        Drain.Result drained = load.finish(new Client(jndiFactory, broker.url(), history), quiet);
+        Drain.Result drained = load.finish(new Client(jndiFactory, broker.url(), history), quiet, figures(broker));
         running.stop(STOP_LIMIT);
         say("drained at the end: %s", new TreeMap<>(drained.messages()));
         load.conclude(this);

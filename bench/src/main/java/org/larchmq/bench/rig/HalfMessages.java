@@ -84,7 +84,7 @@ final class HalfMessages extends Rig {
         }
         if (messages > 0) broker = decide(broker, spec);
         if (undecided > 0) broker = leaveUndecided(broker, spec);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     private BrokerProcess decide(BrokerProcess first, BrokerProcess.Spec spec) throws InterruptedException {

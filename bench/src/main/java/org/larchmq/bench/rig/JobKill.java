@@ -59,7 +59,7 @@ final class JobKill extends Rig {
             progress(Collections.min(interruptions.values()), kills);
         }
         say("interrupted: %s; %d times within a step", interruptions, withinAStep);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     private void fill(Numbered client, Job job) throws IOException, InterruptedException {

@@ -94,7 +94,7 @@ final class KillLoop extends Rig {
         }
         if (extensions) halves.finish();
         if (waitingPerSecond > 0) checkMoved(data);
-        Drain.Result drained = load.finish(quiet);
+        Drain.Result drained = load.finish(quiet, figures(broker));
         running.stop(STOP_LIMIT);
         say("drained at the end: %s; slowest start %.2f s", new TreeMap<>(drained.messages()), slowestStart);
         conclude(cycles + " kills", judge(history));

@@ -63,7 +63,7 @@ final class LargeMessages extends Rig {
             sayRate("received", start);
         }
         check("receiving", broker);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     private Connection connect(BrokerProcess.Spec spec) throws JMSException {

@@ -69,11 +69,11 @@ final class ManyQueues extends Rig {
             timed("backlog of %,d filled in".formatted(backlog), this::fillBacklog);
             killAndStart("a backlog of %,d".formatted(backlog));
             timed("backlog drained in", () -> {
-                Drain.run(client, List.of("queue:deep", MixedLoad.DLQ), quiet);
+                Drain.run(client, List.of("queue:deep", MixedLoad.DLQ), quiet, figures(spec));
                 return null;
             });
         }
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
         conclude("all queues", judge(history));
     }
 

@@ -108,11 +108,11 @@ final class MixedLoad {
     }
 
     /** Stops producers, lets consumers catch up, empties the queues, and only then lets go of the topic (J1 of its subscribers). */
-    Drain.Result finish(Duration quiet) throws InterruptedException, JMSException {
+    Drain.Result finish(Duration quiet, Figures figures) throws InterruptedException, JMSException {
         stopProducers();
         Drain.awaitQuiet(client.history(), quiet);
         stopQueueConsumers();
-        Drain.Result drained = Drain.run(client, queues, quiet);
+        Drain.Result drained = Drain.run(client, queues, quiet, figures);
         stopSubscribers();
         return drained;
     }

@@ -81,7 +81,7 @@ final class Ordered extends Rig {
         BrokerProcess.Spec spec = broker(work.resolve("data"));
         url = spec.url();
         BrokerProcess broker = startBroker(spec);
-        if (!time.isZero()) keepOrder();
+        if (!time.isZero()) keepOrder(figures(spec));
         if (blocked > 0) blockKey();
         if (messages > 0) {
             broker.stop(STOP_LIMIT);
@@ -89,12 +89,12 @@ final class Ordered extends Rig {
                     spec.with(MixedLoad.WITHOUT_WAITS)); // the time of a load would be that of its last waits
             measure();
         }
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     // ---- order
 
-    private void keepOrder() throws InterruptedException, JMSException {
+    private void keepOrder(Figures figures) throws InterruptedException, JMSException {
         HistoryWriter history = openHistory("ordered");
         Client client = new Client(jndiFactory, url, history);
         List<Worker> producers = new ArrayList<>();
@@ -106,7 +106,7 @@ final class Ordered extends Rig {
         stop(producers);
         Drain.awaitQuiet(history, quiet);
         stop(all);
-        Drain.Result drained = Drain.run(client, List.of(QUEUE, MixedLoad.DLQ), quiet);
+        Drain.Result drained = Drain.run(client, List.of(QUEUE, MixedLoad.DLQ), quiet, figures);
         say("%,d records; %,d messages were left", history.records(), drained.total());
         history.close();
         conclude("order within keys", judge(history));

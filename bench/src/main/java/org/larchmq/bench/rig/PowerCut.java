@@ -82,7 +82,7 @@ final class PowerCut extends Rig {
             taken.add(new Image(number, copy, fromNanos, System.nanoTime()));
             if (number % 10 == 0) say("%d images taken, history %,d records", number, history.records());
         }
-        load.finish(Duration.ofSeconds(2));
+        load.finish(Duration.ofSeconds(2), figures(spec));
         live.stop(STOP_LIMIT);
         conclude("the live broker itself", judge(history));
         return taken;
@@ -97,7 +97,9 @@ final class PowerCut extends Rig {
         BrokerProcess.Spec spec = broker(mount.resolve("data"), MixedLoad.WITHOUT_WAITS);
         BrokerProcess broker = startBroker(spec);
         Duration shortQuiet = quiet.equals(Duration.ofSeconds(10)) ? Duration.ofMillis(1500) : quiet;
-        Drain.Result drained = Drain.run(new Client(jndiFactory, spec.url(), afterwards), MixedLoad.QUEUES, shortQuiet);
+        var client = new Client(jndiFactory, spec.url(), afterwards);
+        Figures figures = figures(spec).sampled(image.number);
+        Drain.Result drained = Drain.run(client, MixedLoad.QUEUES, shortQuiet, figures);
         broker.stop(STOP_LIMIT);
         afterwards.close();
         LoopDisk.unmount(mount);

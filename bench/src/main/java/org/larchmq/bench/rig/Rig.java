@@ -222,6 +222,16 @@ abstract class Rig implements Callable<Integer> {
         return broker;
     }
 
+    final Figures figures(BrokerProcess.Spec brokerSpec) {
+        return Figures.of(this, brokerSpec);
+    }
+
+    /** Stops the broker at the end of a rig, after a look for negative figures. */
+    final void checkAndStop(BrokerProcess broker) throws InterruptedException {
+        if (broker.isAlive()) figures(broker.spec()).checkNoNegative();
+        broker.stop(STOP_LIMIT);
+    }
+
     final Shell.Result larchmq(String... arguments) throws InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of(home.resolve("bin/larchmq").toString()));

@@ -104,7 +104,7 @@ final class ScheduledMessages extends Rig {
         if (burst > 0) stream(BURST, burst, i -> 0);
         if (racing > 0) race(spec);
         say("peak memory after the restart: %,d MiB", broker.peakResidentBytes() >> 20);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     // ---- what waits

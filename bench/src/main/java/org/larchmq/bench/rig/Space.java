@@ -116,7 +116,7 @@ final class Space extends Rig {
             failed("%s", holdings.failure());
             say("%s", larchmq("consumer", "list", "--data", data.toString()).output());
         }
-        Drain.Result drained = load.finish(quiet);
+        Drain.Result drained = load.finish(quiet, figures(spec));
         say("%s; drained %,d", holdings.text(), drained.total());
         broker.stop(STOP_LIMIT);
         say(

@@ -89,12 +89,13 @@ final class SteadyLoad {
     }
 
     /** Stops the producers, lets consumers catch up, empties the queues, and then lets go of the topic. */
-    Drain.Result finish(Client client, Duration quiet) throws InterruptedException, JMSException {
+    Drain.Result finish(Client client, Duration quiet, Figures figures) throws InterruptedException, JMSException {
         stop(sending);
         Drain.awaitQuiet(history, quiet);
         stop(consuming);
-        Drain.Result drained = Drain.run(client, MixedLoad.QUEUES, quiet);
+        Drain.Result drained = Drain.run(client, MixedLoad.QUEUES, quiet, figures);
         stop(List.of(subscriber));
+        figures.afterSubscribers(MixedLoad.TOPIC);
         return drained;
     }
 

@@ -114,7 +114,7 @@ final class SyscallSweep extends Rig {
     private Map<String, Long> countCalls() throws Exception {
         Path trace = work.resolve("calls.trace");
         Path wrapper = wrapper("count", List.of("-e", "trace=fdatasync,fsync,pwrite64", "-o", trace.toString()));
-        oneRun("count", wrapper, true);
+        oneRun(0, "count", wrapper, true);
         Map<String, Map<String, Long>> byCallAndThread = new HashMap<>();
         try (Stream<String> lines = Files.lines(trace)) {
             lines.forEach(line -> countCall(line, byCallAndThread));
@@ -143,7 +143,7 @@ final class SyscallSweep extends Rig {
         String name = "%03d-%s-%d".formatted(number, point.fault.name().toLowerCase(Locale.ROOT), point.k);
         Path wrapper = wrapper(
                 name, List.of("-e", "trace=" + point.fault.call, "-e", point.fault.inject(point.k), "-o", "/dev/null"));
-        Run run = oneRun(name, wrapper, false);
+        Run run = oneRun(number, name, wrapper, false);
         boolean passed = run.verdict.passed();
         say(
                 "%3d  %-14s at call %,5d   %-11s  %-24s confirmed %,5d  %s",
@@ -161,7 +161,7 @@ final class SyscallSweep extends Rig {
 
     private record Run(Verdict verdict, boolean wasReady, boolean diedByItself, String end) {}
 
-    private Run oneRun(String name, Path javaWrapper, boolean orderly) throws Exception {
+    private Run oneRun(int number, String name, Path javaWrapper, boolean orderly) throws Exception {
         Path data = work.resolve(name).resolve("data");
         HistoryWriter history = openHistory(name);
         BrokerProcess faulty =
@@ -171,7 +171,7 @@ final class SyscallSweep extends Rig {
         if (wasReady) died = underLoad(faulty, history, orderly);
         String end = died ? "ended with code " + faulty.exitCode() : orderly ? "stopped" : "killed after the run";
         faulty.kill();
-        restartAndDrain(data, history);
+        restartAndDrain(number, data, history);
         return new Run(judge(history), wasReady, died, end);
     }
 
@@ -197,11 +197,12 @@ final class SyscallSweep extends Rig {
         return died;
     }
 
-    private void restartAndDrain(Path data, HistoryWriter history) throws Exception {
+    private void restartAndDrain(int number, Path data, HistoryWriter history) throws Exception {
         BrokerProcess.Spec healthy = broker(data, MixedLoad.WITHOUT_WAITS);
         BrokerProcess again = startBroker(healthy);
         history.write(HistoryRecord.of(Op.BROKER_START, Phase.OK).build());
-        Drain.run(new Client(jndiFactory, healthy.url(), history), MixedLoad.QUEUES, quiet);
+        Figures figures = figures(healthy).sampled(number);
+        Drain.run(new Client(jndiFactory, healthy.url(), history), MixedLoad.QUEUES, quiet, figures);
         again.stop(STOP_LIMIT);
         history.close();
     }

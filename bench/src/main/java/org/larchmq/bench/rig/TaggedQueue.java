@@ -84,7 +84,7 @@ final class TaggedQueue extends Rig {
             long least = leastPerSecond * CONSUMERS_OF_LIMIT / Math.max(CONSUMERS_OF_LIMIT, tags);
             if (rates[0] < least) failed("round %d: a consumer was slower than %,d/s", round + 1, least);
         }
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     private Connection connect() throws JMSException {

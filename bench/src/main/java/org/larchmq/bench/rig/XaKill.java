@@ -63,7 +63,8 @@ final class XaKill extends Rig {
             if (hasFailed()) return;
         }
         var client = new Client(jndiFactory, target.url(), history);
-        Drain.Result left = Drain.run(client, List.of(XaApplication.IN, XaApplication.OUT, "queue:DLQ"), quiet);
+        List<String> queues = List.of(XaApplication.IN, XaApplication.OUT, "queue:DLQ");
+        Drain.Result left = Drain.run(client, queues, quiet, figures(target.serving()));
         say("drained %s", left.messages());
         everyOrderIsInOneQueue();
         conclude("J9 and the others", judge(history));

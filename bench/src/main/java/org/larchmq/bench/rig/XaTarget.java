@@ -11,6 +11,9 @@ interface XaTarget {
     /** The process that serves clients now. */
     long pid() throws InterruptedException;
 
+    /** How that process was started. */
+    BrokerProcess.Spec serving() throws InterruptedException;
+
     /** Whether that process is gone, soon. */
     boolean awaitEnd(Duration limit) throws InterruptedException;
 
@@ -30,6 +33,11 @@ interface XaTarget {
             @Override
             public long pid() {
                 return running.pid();
+            }
+
+            @Override
+            public BrokerProcess.Spec serving() {
+                return spec;
             }
 
             @Override
@@ -59,6 +67,11 @@ interface XaTarget {
             public long pid() throws InterruptedException {
                 leader = cluster.awaitLeader();
                 return leader.process.pid();
+            }
+
+            @Override
+            public BrokerProcess.Spec serving() throws InterruptedException {
+                return cluster.awaitLeader().spec;
             }
 
             @Override
