@@ -148,7 +148,7 @@ public final class LarchResourceAdapter implements ResourceAdapter {
             } catch (NamingException e) {
                 LOG.log(
                         Level.WARNING,
-                        "The transactions of a message-driven bean cannot be recovered now: " + e.getMessage(),
+                        "LMQ701 The transactions of a message-driven bean cannot be recovered now: " + e.getMessage(),
                         e);
             }
         }

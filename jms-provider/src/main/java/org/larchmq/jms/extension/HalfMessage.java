@@ -73,7 +73,7 @@ public final class HalfMessage {
     /** Its local transaction has thrown. */
     void threw(Exception thrown) {
         String what = "The local transaction of " + this + " has thrown; the broker will ask how it has ended";
-        connection.applicationFailures().warn(what, thrown);
+        connection.applicationFailures().warn("LMQ622 " + what, thrown);
     }
 
     void ended() {

@@ -164,7 +164,7 @@ public final class EndpointActivation implements Work {
         if (attempts++ == reconnecting.maxAttempts()) {
             LOG.log(
                     Level.ERROR,
-                    what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
+                    "LMQ703 " + what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
                             + "); deploy its application again when this is resolved: " + why,
                     cause);
             return;
@@ -172,7 +172,8 @@ public final class EndpointActivation implements Work {
         boolean isNew = loggedCauses.add(cause == null ? JMSException.class : cause.getClass());
         LOG.log(
                 isNew ? Level.WARNING : Level.DEBUG,
-                what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: " + why,
+                "LMQ702 " + what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: "
+                        + why,
                 cause);
         pause();
     }

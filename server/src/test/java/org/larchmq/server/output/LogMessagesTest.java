@@ -12,10 +12,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/messages.md explains every warning and error that the broker can log, and no other. */
+/** docs/messages.md explains every warning and error that broker, client and resource adapter can log, and no other. */
 class LogMessagesTest {
-    private static final List<String> MODULES =
-            List.of("store", "broker-core", "protocol-larch", "cluster", "broker", "server");
+    private static final List<String> MODULES = List.of(
+            "store",
+            "broker-core",
+            "protocol-larch",
+            "cluster",
+            "broker",
+            "server",
+            "jms-provider",
+            "ra-adapter",
+            "embedded");
+    /** Logs the texts of its callers, whose calls are checked. */
+    private static final String PASSES_ON = "ApplicationFailures.java";
+    /** A call of System.Logger, which the resource adapter uses. */
+    private static final String SYSTEM_LOG = "(Level\\.(?:WARNING|ERROR)[^,;]*,\\s*+(?!\"LMQ\\d{3} ).*)";
 
     private static Stream<String> found(String expression, String text) {
         return Pattern.compile(expression).matcher(text).results().map(match -> match.group(1));
@@ -27,8 +39,12 @@ class LogMessagesTest {
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (file.endsWith(PASSES_ON)) continue;
                     String source = Files.readString(file);
                     assertThat(found("(LOG::(?:warn|error)|\\.(?:warn|error)\\(\\s*+(?!\\)|\"LMQ\\d{3} ).*)", source))
+                            .as("without an id in " + file)
+                            .isEmpty();
+                    assertThat(found(SYSTEM_LOG, source))
                             .as("without an id in " + file)
                             .isEmpty();
                     found("\"(LMQ\\d{3}) ", source).forEach(used::add);

@@ -85,7 +85,7 @@ public final class Reconnector {
             long waited = clock.nanoTime() - start + pauseNanos;
             if (TimeUnit.NANOSECONDS.toMillis(waited) >= waitMillis) throw neverCame(failure);
             if (attempt == 0)
-                LOG.warn("{}; createConnection waits for it ({})", failure.getMessage(), bound(maxRetries));
+                LOG.warn("LMQ603 {}; createConnection waits for it ({})", failure.getMessage(), bound(maxRetries));
             sleep(pauseNanos);
         }
     }
@@ -210,7 +210,7 @@ public final class Reconnector {
             } catch (JMSException e) {
                 giveUp.accept(e);
             } catch (RuntimeException e) { // top of the thread
-                LOG.error("Restoring the connection failed", e);
+                LOG.error("LMQ604 Restoring the connection failed", e);
                 giveUp.accept(JmsErrors.failed(
                         ClientError.CONNECTION_LOST, "the connection could not be restored: " + e.getMessage(), e));
             }

@@ -32,7 +32,7 @@ public final class BrokerTime {
         long differenceMillis = saidMillis - nowMillis;
         if (isSame || Math.abs(differenceMillis) <= WORTH_A_WARNING_MILLIS) return;
         LOG.warn(
-                "The clock of this machine is {} ms {} that of the broker {}. Delivery times and expiration are computed by the"
+                "LMQ601 The clock of this machine is {} ms {} that of the broker {}. Delivery times and expiration are computed by the"
                         + " broker's. Remedy: synchronise the clocks",
                 Math.abs(differenceMillis),
                 differenceMillis > 0 ? "behind" : "ahead of",

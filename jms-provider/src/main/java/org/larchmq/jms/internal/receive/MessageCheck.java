@@ -33,7 +33,7 @@ final class MessageCheck {
         String damage = damage(message);
         if (damage == null) return false;
         LOG.warn(
-                "A message of {} is {} (attempt {}): {}",
+                "LMQ613 A message of {} is {} (attempt {}): {}",
                 consumer.destination(),
                 consumer.isTracked() ? "given back" : "dropped",
                 message.deliveryCount(),

@@ -216,7 +216,7 @@ public final class Redelivery {
         if (current == null) return;
         if (current.deliveryCount() >= UNTRACKED_ATTEMPTS) {
             LOG.warn(
-                    "A message of {} is dropped: its listener has failed {} times",
+                    "LMQ614 A message of {} is dropped: its listener has failed {} times",
                     consumer.destination(),
                     UNTRACKED_ATTEMPTS);
             if (consumer.isOnDemand()) acknowledger.dropped(consumer, current);

@@ -109,7 +109,7 @@ public final class CompletionQueue implements PendingSend.Sink {
                 if (answer.failure() == null) listener.onCompletion(message);
                 else listener.onException(message, answer.failure());
             } catch (Throwable e) { // whatever an application, or its language, throws
-                failures.warn("A completion listener failed for " + ApplicationFailures.describe(message), e);
+                failures.warn("LMQ618 A completion listener failed for " + ApplicationFailures.describe(message), e);
             }
             Thread.interrupted(); // it was meant for this call, and would fail the next ones
         }
@@ -279,7 +279,7 @@ public final class CompletionQueue implements PendingSend.Sink {
         try {
             mine.run();
         } catch (RuntimeException e) { // the listeners must be called all the same
-            LOG.warn("Messages that had to be sent again could not be sent", e);
+            LOG.warn("LMQ619 Messages that had to be sent again could not be sent", e);
         }
     }
 

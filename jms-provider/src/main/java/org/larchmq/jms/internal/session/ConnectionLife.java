@@ -80,7 +80,7 @@ final class ConnectionLife {
         Transport made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
         if (!compression.isTaken(made.welcome().compressions())) {
             LOG.warn(
-                    "The broker at {} does not take messages compressed with {}; they are sent uncompressed",
+                    "LMQ605 The broker at {} does not take messages compressed with {}; they are sent uncompressed",
                     made.peer(),
                     compression.algorithm().text());
         }
@@ -141,7 +141,7 @@ final class ConnectionLife {
             return;
         }
         if (why instanceof Redirected) LOG.info("{}; the connection moves there", why.getMessage());
-        else LOG.warn("{}; it is being restored", why.getMessage());
+        else LOG.warn("LMQ602 {}; it is being restored", why.getMessage());
         for (SessionCore session : sessions) session.detach();
         reconnector.start(link, this::giveUp);
     }

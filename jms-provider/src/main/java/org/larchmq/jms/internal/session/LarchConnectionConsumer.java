@@ -154,7 +154,7 @@ final class LarchConnectionConsumer implements LendingConsumer {
             LOG.debug("The thread of a connection consumer was interrupted and goes on", interrupted);
         } catch (Throwable again) {
             if (session.isClosed()) return;
-            LOG.warn("A connection consumer could not give messages back; its connection is ended", again);
+            LOG.warn("LMQ615 A connection consumer could not give messages back; its connection is ended", again);
             session.transport().fail(JmsErrors.asException(again)); // the broker then takes them back
         }
     }

@@ -96,7 +96,7 @@ final class ListenerDispatcher {
 
     /** Ends the transport, which gives every message back: it is not known which one was in whose hands. */
     private void failed(Throwable e) {
-        LOG.warn("Handing messages over in {} failed; the connection to the broker is ended", name, e);
+        LOG.warn("LMQ612 Handing messages over in {} failed; the connection to the broker is ended", name, e);
         session.transport().fail(JmsErrors.asException(e));
     }
 
@@ -126,7 +126,7 @@ final class ListenerDispatcher {
     }
 
     private void listenerFailed(ConsumerInbox consumer, LarchMessage message, Throwable e) throws JMSException {
-        failures.warn("The message listener of " + consumer.destination() + " failed with " + message, e);
+        failures.warn("LMQ609 The message listener of " + consumer.destination() + " failed with " + message, e);
         session.listenerFailed(consumer, e);
     }
 
@@ -138,7 +138,7 @@ final class ListenerDispatcher {
             return true;
         } catch (Throwable e) { // anything that a server throws
             failures.warn(
-                    "A server's endpoint takes no messages of " + consumer.destination() + " now; they go back", e);
+                    "LMQ610 A server's endpoint takes no messages of " + consumer.destination() + " now; they go back", e);
             session.parts().redelivery().returnUnseen(consumer);
             feed.pause(pauses.nextNanos());
             return false;
@@ -146,7 +146,7 @@ final class ListenerDispatcher {
     }
 
     private void passOver(ConsumerInbox consumer, JMSException refusal) throws JMSException {
-        LOG.warn("A message of {} is not handed over: {}", consumer.destination(), refusal.getMessage());
+        LOG.warn("LMQ611 A message of {} is not handed over: {}", consumer.destination(), refusal.getMessage());
         session.parts().inbox().acknowledger().flush(); // gives the message back
         session.connection().tellExceptionListener(refusal);
     }

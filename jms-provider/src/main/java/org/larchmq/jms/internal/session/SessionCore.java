@@ -207,7 +207,7 @@ final class SessionCore implements BranchSession {
 
     private void awaitCompletions(int timeoutMillis) {
         if (parts.completions().awaitAll(timeoutMillis)) return;
-        LOG.warn("Completion listeners have not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
+        LOG.warn("LMQ617 Completion listeners have not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
     }
 
     /** Makes {@link #reset} close the session, which the application does not know. */
@@ -280,7 +280,7 @@ final class SessionCore implements BranchSession {
 
     private void awaitListener(int timeoutMillis) {
         if (parts.feed().awaitListener(null, timeoutMillis)) return;
-        LOG.warn("A message listener has not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
+        LOG.warn("LMQ616 A message listener has not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
     }
 
     /** Makes everything under way void, because the transport is lost and the connection will be restored. */

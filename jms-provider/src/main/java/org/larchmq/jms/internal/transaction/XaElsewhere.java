@@ -135,6 +135,6 @@ final class XaElsewhere {
     }
 
     private static void warn(LarchUri.Address broker, Exception e) {
-        LOG.warn("The broker at {} cannot be asked which branches it has prepared: {}", broker, e.getMessage());
+        LOG.warn("LMQ621 The broker at {} cannot be asked which branches it has prepared: {}", broker, e.getMessage());
     }
 }
