@@ -206,6 +206,25 @@ class ForwarderTest {
         assertThat(receive("orders")).hasSize(1);
     }
 
+    /** A user who may only use temporary destinations could otherwise write to the queue for dead letters. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatATemporaryQueueGivesUpIsDropped(boolean persistent) {
+        var made = broker.answer(then -> client.open(DestinationKind.TEMPORARY_QUEUE, "", then));
+        client.consume(1, DestinationKind.TEMPORARY_QUEUE, made.name(), "", 9, reply -> {});
+        client.send((int) made.value(), SimulatedClient.message(7, 1, new byte[1], persistent, 4, 0), code -> {});
+        broker.run();
+
+        client.session().giveBack(1, 1, new OnReturn(0, "forged", ""));
+        broker.run();
+        broker.advance(60_000);
+
+        assertThat(receive("DLQ")).isEmpty();
+        assertThat(client.deliveries).hasSize(1);
+        assertThat(broker.shard.state().find(false, made.name()).unsettledMessages())
+                .isZero();
+    }
+
     @Test
     void aFailureHasAReason() {
         assertThatThrownBy(() -> new Failure("", "", 0, "")).isInstanceOf(IllegalArgumentException.class);

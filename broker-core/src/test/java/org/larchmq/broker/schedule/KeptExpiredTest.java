@@ -70,6 +70,18 @@ class KeptExpiredTest {
     }
 
     @Test
+    void thoseOfATemporaryQueueAreDropped() {
+        var made = broker.answer(then -> client.open(DestinationKind.TEMPORARY_QUEUE, "", then));
+        byte[] message = SimulatedClient.message(7, 1, new byte[10], true, 4, clock.currentTimeMillis() + 1_000);
+        client.send((int) made.value(), message, code -> {});
+        broker.run();
+        seconds(60);
+        assertThat(receive("expired")).isEmpty();
+        assertThat(broker.shard.state().find(false, made.name()).unsettledMessages())
+                .isZero();
+    }
+
+    @Test
     void eachSubscriptionOfATopicGivesUpItsOwn() {
         for (int i = 1; i <= 2; i++) {
             client.subscribe(i, "prices", "sub" + i, DURABLE, "", 0, reply -> {});
