@@ -97,6 +97,12 @@ public final class Forwarder {
         forward(message, stored, new Target(queue, 0), message.subscription().id(), trail);
     }
 
+    /** Settles a message that is given up and goes to no other queue. */
+    public void drop(WaitingMessage message) {
+        if (message.inMemory()) state.settleInMemory(message.subscription(), message.priority(), message.queueOffset());
+        else settle(message);
+    }
+
     /**
      * How a message came to where it is; null when it was sent there. Only a half message that nobody could decide gets to a
      * queue for dead letters without a detour.

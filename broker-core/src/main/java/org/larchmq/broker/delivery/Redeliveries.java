@@ -369,10 +369,12 @@ public final class Redeliveries {
     private void forward(WaitingMessage message, int attempts, Attempt attempt) {
         OnReturn said = attempt.said;
         String reason = said.isDeadLetter() ? said.deadLetterReason() : Failure.SPENT;
-        Destination queue =
-                dispatcher.redeliveryRules().queueOf(message.subscription().destination());
-        dispatcher.forwarder().giveUp(message, queue, new Failure(reason, said.cause(), attempts, attempt.consumer));
-        message.subscription().destination().count(Traffic.Event.DEAD_LETTERED, 1);
+        Failure why = new Failure(reason, said.cause(), attempts, attempt.consumer);
+        Destination from = message.subscription().destination();
+        // the permission for temporary destinations must not be a way into a queue that lasts
+        if (from.kind().isTemporary()) dispatcher.forwarder().drop(message);
+        else dispatcher.forwarder().giveUp(message, dispatcher.redeliveryRules().queueOf(from), why);
+        from.count(Traffic.Event.DEAD_LETTERED, 1);
     }
 
     private void letGo(Consumer consumer, long sequence, long readyAtMillis) {

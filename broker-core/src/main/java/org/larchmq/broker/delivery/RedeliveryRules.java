@@ -27,7 +27,7 @@ public interface RedeliveryRules {
     /** The dead-letter queue of a destination, made when it is missing. */
     Destination queueOf(Destination destination);
 
-    /** Whether expired messages of a destination are kept in a queue. */
+    /** Whether expired messages of a destination are kept in a queue. Those of a temporary one never are. */
     boolean keepsExpired(Destination destination);
 
     /** The queue for expired messages of a destination that {@link #keepsExpired}, made when it is missing. */

@@ -64,6 +64,7 @@ public final class RedeliveryPolicy implements RedeliveryRules {
     @Override
     public boolean keepsExpired(Destination destination) {
         return policy.of(destination, DestinationSettings.EXPIRY_QUEUE).isPresent()
+                && !destination.kind().isTemporary()
                 && !policy.isDeadLetterQueue(destination);
     }
 
