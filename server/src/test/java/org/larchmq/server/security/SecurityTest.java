@@ -71,6 +71,19 @@ class SecurityTest {
         }
     }
 
+    /** The salts of the other real users stay, so a salt that changed would show that its user is unknown. */
+    @Test
+    void theSaltOfAnUnknownUserStaysWhenOtherUsersChange() {
+        String decoy = authenticator.verifierOf("bob").text();
+        setPassword("alice", "another");
+        assertThat(authenticator.verifierOf("bob").text()).isEqualTo(decoy);
+        setPassword("aaron", "secret");
+        assertThat(authenticator.verifierOf("bob").text()).isEqualTo(decoy);
+        try (Security restarted = security(true)) {
+            assertThat(restarted.verifierOf("bob").text()).isEqualTo(decoy);
+        }
+    }
+
     @Test
     void aUserWithoutPasswordCannotLogInWithOne() {
         authenticator.change(rules -> rules.withUser("robot", user -> user)).join();
