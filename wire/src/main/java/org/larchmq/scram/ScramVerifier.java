@@ -90,9 +90,11 @@ public final class ScramVerifier {
     /**
      * Returns a stand-in for a user who does not exist. No password matches it, it costs as much as this verifier, and its
      * salt is the same at every login, as that of a real user is.
+     *
+     * @param key the secret from which the salt derives
      */
-    public ScramVerifier decoyFor(String user) {
-        byte[] decoySalt = Arrays.copyOf(ScramCrypto.hmac(serverKey, "decoy " + user), SALT_BYTES);
+    public ScramVerifier decoyFor(String user, ScramVerifier key) {
+        byte[] decoySalt = Arrays.copyOf(ScramCrypto.hmac(key.serverKey, "decoy " + user), SALT_BYTES);
         return new ScramVerifier(
                 iterations, decoySalt, new byte[ScramCrypto.KEY_BYTES], new byte[ScramCrypto.KEY_BYTES]);
     }

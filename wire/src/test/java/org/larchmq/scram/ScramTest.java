@@ -112,7 +112,7 @@ class ScramTest {
         assertThat(VERIFIER.matches("pencil")).isTrue();
         assertThat(VERIFIER.matches("Pencil")).isFalse();
         assertThat(VERIFIER.matches("")).isFalse();
-        assertThat(VERIFIER.decoyFor("eve").matches("pencil")).isFalse();
+        assertThat(VERIFIER.decoyFor("eve", VERIFIER).matches("pencil")).isFalse();
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
 
     private final LocalSecret localSecret;
     private final UsersFile file;
+    private final DecoyKey decoyKey; // null in a cluster, whose brokers must all give the same salts
     private final AuditFile audit;
     private final SendingSessions sendingSessions = new SendingSessions();
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
@@ -48,12 +49,15 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         file = new UsersFile(settings.usersFile());
         file.secure();
         store = isInCluster ? null : file;
+        decoyKey = isInCluster ? null : new DecoyKey(settings.usersFile());
+        storeDecoyKey();
         audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis);
         watch.scheduleWithFixedDelay(this::refresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Takes up a change of the file. */
     void refresh() {
+        storeDecoyKey();
         if (!file.refresh()) return;
         if (store != file) {
             LOG.warn(
@@ -65,6 +69,11 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         file.secure();
         audit.record(AuditEvent.ok(
                 AuditFile.BY_FILE, "users.reload", settings.usersFile().toString(), ""));
+    }
+
+    /** A broker without users has nobody to hide, and gets no file. */
+    private void storeDecoyKey() {
+        if (decoyKey != null && !file.rules().users().isEmpty()) decoyKey.store();
     }
 
     // ---- logins
@@ -93,7 +102,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         return settings.mechanisms();
     }
 
-    /** Does the same work for known and unknown users. Decoys derive from a real verifier, so they outlive a restart. */
+    /** Does the same work for known and unknown users. Without a {@link DecoyKey}, a real verifier serves as the key. */
     @Override
     public ScramVerifier verifierOf(String user) {
         AccessRules rules = rules();
@@ -103,7 +112,8 @@ public final class Security implements Authenticator, Access, AutoCloseable {
                 .findFirst()
                 .map(ScramVerifier::parse)
                 .orElseGet(this::nobody);
-        String decoy = model.decoyFor(user).text();
+        ScramVerifier key = decoyKey == null ? model : decoyKey.get().orElse(model);
+        String decoy = model.decoyFor(user, key).text();
         return ScramVerifier.parse(rules.findUser(user)
                 .map(User::verifier)
                 .filter(text -> !text.isEmpty())
