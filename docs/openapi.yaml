@@ -1701,6 +1701,13 @@ paths:
       description: Needs the role viewer.
       x-effect: reads
       parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
       - name: limit
         in: query
         required: false

@@ -122,8 +122,8 @@ public final class Administrator {
                         timings.snapshot()));
     }
 
-    public Page<TransactionView> transactions(int limit) {
-        return BranchListing.list(shard.state(), shard.clock().currentTimeMillis(), limit);
+    public Page<TransactionView> transactions(int after, int limit) {
+        return BranchListing.list(shard.state(), shard.clock().currentTimeMillis(), after, limit);
     }
 
     public TransactionView transaction(String id) {

@@ -20,15 +20,20 @@ import org.larchmq.message.ProtocolException;
 public final class BranchListing {
     private BranchListing() {}
 
-    /** Lists the oldest branches, then half messages. Deciding some brings the next ones onto the one page. */
-    public static Page<TransactionView> list(ShardState state, long nowMillis, int limit) {
+    /**
+     * Lists branches, the oldest first, then half messages. Pages go by position, so a decision or a check between two
+     * calls can move an item to another page.
+     *
+     * @param after how many items the pages before have had
+     */
+    public static Page<TransactionView> list(ShardState state, long nowMillis, int after, int limit) {
         List<TransactionView> found = new ArrayList<>();
-        state.branches().all().stream().limit(limit).forEach(branch -> found.add(view(branch, nowMillis)));
-        for (Half half : state.halves().some(limit - found.size())) found.add(view(half, nowMillis));
-        return new Page<>(
-                found,
-                "",
-                Optional.of((long) state.branches().size() + state.halves().size()));
+        state.branches().all().stream().skip(after).limit(limit).forEach(branch -> found.add(view(branch, nowMillis)));
+        int halvesBefore = Math.max(0, after - state.branches().size());
+        for (Half half : state.halves().some(halvesBefore, limit - found.size())) found.add(view(half, nowMillis));
+        long total = (long) state.branches().size() + state.halves().size();
+        long end = (long) after + found.size();
+        return new Page<>(found, end < total ? Long.toString(end) : "", Optional.of(total));
     }
 
     /** @throws ProtocolException XA_UNKNOWN */

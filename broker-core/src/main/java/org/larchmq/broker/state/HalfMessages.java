@@ -161,10 +161,10 @@ public final class HalfMessages implements StatePart {
         return half(rows.get(byCheck.first()));
     }
 
-    /** Some halves, among them those that are due next; at most so many. */
-    public List<Half> some(int most) {
+    /** At most so many halves from a position on. Their order holds until a half is stored, checked or decided. */
+    public List<Half> some(int from, int most) {
         List<Half> some = new ArrayList<>();
-        for (int at = 0; at < Math.min(most, byCheck.size()); at++) some.add(half(rows.get(byCheck.at(at))));
+        for (int at = from; at < byCheck.size() && some.size() < most; at++) some.add(half(rows.get(byCheck.at(at))));
         return some;
     }
 

@@ -53,7 +53,7 @@ public final class OperatorScript {
             case "destination pause", "destination resume" ->
                 changes.pause(false, operands[0], words[1].equals("pause"));
             case "subscription delete" -> changes.unsubscribe(operands[1], operands[0], false);
-            case "transactions list" -> CompletableFuture.completedFuture(administrator.transactions(100));
+            case "transactions list" -> CompletableFuture.completedFuture(administrator.transactions(0, 100));
             case "transactions commit", "transactions rollback" ->
                 changes.decide(operands[0], words[1].equals("commit"));
             case "transactions forget" -> changes.forget(operands[0]);

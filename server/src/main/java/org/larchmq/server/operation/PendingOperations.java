@@ -62,8 +62,10 @@ final class PendingOperations {
                         .with(MESSAGE, DUE)
                         .does(PendingOperations::move),
                 reading("transactions list", "List prepared XA branches and undecided half messages.")
-                        .with(Parameter.LIMIT)
-                        .lists(TransactionView.class, call -> call.read(shard -> shard.transactions(call.limit()))),
+                        .paged()
+                        .lists(
+                                TransactionView.class,
+                                call -> call.read(shard -> shard.transactions(call.afterNumber(), call.limit()))),
                 destroying(
                                 "transactions commit",
                                 "Commit in place of a transaction manager or sender that will not return.")
