@@ -2,6 +2,7 @@ package org.larchmq.broker.administration;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.larchmq.broker.commit.Foundation;
@@ -20,13 +21,16 @@ import org.larchmq.broker.query.Slices;
 import org.larchmq.broker.query.SpaceReport;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.KeyView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.ScheduledView;
 import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -132,6 +136,17 @@ public final class Administrator {
 
     public Page<ScheduledView> schedule(ScheduleRequest.Filter filter, String after, int limit) {
         return rooms.scheduling().list(filter, after, limit);
+    }
+
+    /** Says what became of a message with a delivery time, and changes nothing. */
+    public CompletableFuture<Schedule.Outcome> delayedOutcome(MessageId id) {
+        Schedule schedule = shard.state().schedule();
+        return rooms.scheduling().whenIndexed().thenApply(indexed -> schedule.outcome(id.producerId(), id.sequence()));
+    }
+
+    /** Copies a delayed message; see {@link MessageListing#delayed}. */
+    public CompletableFuture<Optional<StoredView>> delayedMessage(MessageId id, int bodyBytes) {
+        return rooms.scheduling().whenIndexed().thenApply(indexed -> messages.delayed(id, bodyBytes));
     }
 
     public Page<KeyView> keys(KeyOwner owner, int after, int limit) {

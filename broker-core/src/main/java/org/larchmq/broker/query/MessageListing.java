@@ -9,12 +9,18 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.LargeBody;
+import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.broker.state.Schedule.DelayedPlace;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 
 /** Copies messages out of a queue in the order of delivery, and takes nothing. Each call is one slice. Shard thread only. */
 public final class MessageListing {
@@ -87,21 +93,69 @@ public final class MessageListing {
         }
     }
 
+    /** Returns the next messages of a durable subscription, or none when it is gone; see {@link #page}. */
+    public Page<StoredView> ofSubscription(String client, String name, String from, int limit, int bodyBytes) {
+        Subscription subscription = shard.state().findSubscription(true, client, name);
+        if (subscription == null) return Page.of(List.of());
+        List<StoredView> found = new ArrayList<>();
+        SelectedMessages messages = new SelectedMessages(
+                subscription,
+                dispatcher,
+                from,
+                new MessageFilter(subscription.terms().selector(), "", ""),
+                (place, deliveries, message, trail) -> found.add(copy(place, deliveries, message, trail, bodyBytes)));
+        boolean more = messages.next(limit, SLICE_BYTES);
+        shard.cycle().schedule();
+        return new Page<>(found, more ? messages.positionAndEnd().toString() : "", Optional.empty());
+    }
+
+    /**
+     * Copies a message whose delivery time has not come. It has no place in a queue yet.
+     *
+     * @return empty when the message does not wait, or is damaged
+     */
+    public Optional<StoredView> delayed(MessageId id, int mostBodyBytes) {
+        DelayedPlace place = shard.state().schedule().find(id.producerId(), id.sequence());
+        if (place == null) return Optional.empty();
+        ByteBuffer payload;
+        try {
+            payload = shard.log().read(place.physicalOffset(), place.entryBytes());
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return Optional.empty(); // cancelling a damaged message must stay possible
+        }
+        int at = StoredPayload.messageAt(payload, payload.position());
+        MessageRef message = new MessageRef(payload, at, payload.limit() - at);
+        return Optional.of(
+                new StoredView("", 0, false, beginning(message, mostBodyBytes), bodyBytes(message), Optional.empty()));
+    }
+
+    private static int headBytes(MessageRef message) {
+        return MessageLayout.bodyAt(message.buffer(), message.at()) - message.at();
+    }
+
+    private static int bodyBytes(MessageRef message) {
+        if (message.isLarge()) return LargeBody.bodyBytes(message.buffer(), message.at());
+        return message.size() - headBytes(message);
+    }
+
     /** Of a large message only the head is copied; {@link #bodyPart} reads its body. */
-    private StoredView copy(WaitingMessage place, int deliveries, MessageRef message, Trail trail, int mostBodyBytes) {
-        int headBytes = MessageLayout.bodyAt(message.buffer(), message.at()) - message.at();
-        int bodyBytes =
-                message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : message.size() - headBytes;
-        byte[] encoded = new byte[headBytes + (message.isLarge() ? 0 : Math.min(bodyBytes, mostBodyBytes))];
+    private static ByteBuffer beginning(MessageRef message, int mostBodyBytes) {
+        int copiedBodyBytes = message.isLarge() ? 0 : Math.min(bodyBytes(message), mostBodyBytes);
+        byte[] encoded = new byte[headBytes(message) + copiedBodyBytes];
         message.buffer().get(message.at(), encoded);
+        return ByteBuffer.wrap(encoded);
+    }
+
+    private StoredView copy(WaitingMessage place, int deliveries, MessageRef message, Trail trail, int mostBodyBytes) {
         boolean free =
                 dispatcher.isAvailable(place.subscription(), place.priority(), place.queueOffset(), place.inMemory());
         return new StoredView(
                 Browser.Position.of(place),
                 deliveries,
                 !free,
-                ByteBuffer.wrap(encoded),
-                bodyBytes,
+                beginning(message, mostBodyBytes),
+                bodyBytes(message),
                 Optional.ofNullable(trail));
     }
 

@@ -8,8 +8,8 @@ import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.SessionOutput;
-import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -46,11 +46,15 @@ public final class SelectedMessages implements SessionOutput {
      */
     public SelectedMessages(
             ShardState state, Dispatcher dispatcher, String queue, String from, MessageFilter filter, Visitor visitor) {
+        this(Listings.find(state, false, queue).onlySubscription(), dispatcher, from, filter, visitor);
+    }
+
+    /** Goes through the messages of a subscription, which may be one of a topic. */
+    SelectedMessages(Subscription of, Dispatcher dispatcher, String from, MessageFilter filter, Visitor visitor) {
         this.filter = filter;
         this.visitor = visitor;
-        Destination destination = Listings.find(state, false, queue);
         Selector selector = parse(dispatcher, filter.selector());
-        this.browser = new Browser(0, this, selector, destination.onlySubscription(), dispatcher);
+        this.browser = new Browser(0, this, selector, of, dispatcher);
         browser.beginAt(Browser.Position.parse(from));
     }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.Permission;
@@ -97,6 +98,19 @@ public final class Scheduling {
     }
 
     // ---- by id
+
+    /** Completes on the shard's loop, when messages can be found fast by their ids; see {@link #run}. */
+    public CompletableFuture<Void> whenIndexed() {
+        CompletableFuture<Void> indexed = new CompletableFuture<>();
+        index(indexed);
+        return indexed;
+    }
+
+    private void index(CompletableFuture<Void> indexed) {
+        if (shard.cycle().isEnding()) return;
+        if (schedule.index()) shard.loop().execute(() -> index(indexed));
+        else indexed.complete(null);
+    }
 
     /** Ids can be guessed from one another, so knowing one is not enough. */
     private void checkMayChange(Client client, List<MessageId> messages) {

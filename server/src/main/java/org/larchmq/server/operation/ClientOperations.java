@@ -85,11 +85,10 @@ public final class ClientOperations {
 
     private static Outcome unsubscribe(Call call) {
         long messages = call.change(changes -> changes.unsubscribe(call.get(CLIENT), call.get(NAME), call.isDryRun()));
-        return call.outcome(
-                "delete",
-                "Deleted",
-                "subscription '" + call.get(NAME) + "' with " + Words.count(messages, "message"),
-                messages);
+        String what = "subscription '" + call.get(NAME) + "' with " + Words.count(messages, "message");
+        Outcome outcome = call.outcome("delete", "Deleted", what, messages);
+        if (!call.isDryRun()) return outcome;
+        return outcome.withSample(Samples.ofSubscription(call, call.get(CLIENT), call.get(NAME)));
     }
 
     private static Outcome close(Call call) {

@@ -108,7 +108,9 @@ public final class DestinationOperations {
     private static Outcome delete(Call call) {
         Address address = call.get(DESTINATION);
         long messages = call.change(changes -> changes.delete(address.isTopic(), address.name(), call.isDryRun()));
-        return call.outcome("delete", "Deleted", address + " with " + Words.count(messages, "message"), messages);
+        Outcome outcome =
+                call.outcome("delete", "Deleted", address + " with " + Words.count(messages, "message"), messages);
+        return call.isDryRun() ? outcome.withSample(Samples.ofDestination(call, address)) : outcome;
     }
 
     private static Outcome pause(Call call, boolean paused) {

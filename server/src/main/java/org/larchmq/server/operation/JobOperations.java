@@ -22,8 +22,6 @@ import org.larchmq.server.monitor.Words;
 
 /** Operations that change many messages as a job, and operations on jobs. */
 final class JobOperations {
-    private static final int SAMPLE = 10;
-
     private static final Parameter<Integer> ANY_RATE = Parameter.number(
                     "rate", "Messages per second at most.", 1, 1_000_000)
             .map(Long::intValue);
@@ -120,7 +118,7 @@ final class JobOperations {
                 : Scan.count(MessageOperations.stored(call, request.queue()), start);
         boolean maySee = call.hasRole(ConsoleRole.OPERATOR) || call.may(Permission.BROWSE, call.get(QUEUE));
         List<MessageView> sample = maySee && count.messages() > 0
-                ? MessageOperations.page(call, start, (int) Math.min(SAMPLE, count.messages()))
+                ? MessageOperations.page(call, start, (int) Math.min(Samples.MOST, count.messages()))
                         .items()
                 : List.of();
         boolean someMayStay = request.change() != Change.COPY

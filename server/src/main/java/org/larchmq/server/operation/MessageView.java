@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A message in a list.
  *
- * @param place   names it in its queue
+ * @param place   names it in its queue; empty while its delivery time has not come
  * @param held    whether a consumer has it now
  * @param preview the beginning of its body
  * @param trail   how it came here, when it was not sent here

@@ -20,4 +20,8 @@ public record Outcome(String summary, long count, List<MessageView> sample, Opti
     static Outcome of(String summary, long count) {
         return new Outcome(summary, count, List.of(), Optional.empty());
     }
+
+    Outcome withSample(List<MessageView> first) {
+        return new Outcome(summary, count, first, job);
+    }
 }

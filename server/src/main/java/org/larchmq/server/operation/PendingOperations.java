@@ -19,6 +19,7 @@ import org.larchmq.broker.session.Views.KeyView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.ScheduledView;
 import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.state.Schedule;
 import org.larchmq.server.job.Jobs;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -120,8 +121,16 @@ final class PendingOperations {
         }
         if (hasFilter) return cancelAll(call);
         MessageId id = MessageId.parse(call.get(MESSAGE));
-        if (!call.isDryRun()) reschedule(call, id, new ScheduleRequest.Cancel(List.of(id)));
-        return call.outcome("cancel", "Cancelled", id.toString(), 1);
+        if (call.isDryRun()) return wouldCancel(call, id);
+        reschedule(call, id, new ScheduleRequest.Cancel(List.of(id)));
+        return Outcome.of("Cancelled " + id, 1);
+    }
+
+    private static Outcome wouldCancel(Call call, MessageId id) {
+        Schedule.Outcome found = call.services().node().ask(shard -> shard.delayedOutcome(id));
+        refuseDueOrUnknown(id, Json.word(found));
+        if (found == Schedule.Outcome.CANCELLED) return Outcome.of("Would do nothing: " + id + " is cancelled already");
+        return Outcome.of("Would cancel " + id, 1).withSample(Samples.ofDelayed(call, id));
     }
 
     private static Outcome cancelAll(Call call) {
@@ -129,7 +138,8 @@ final class PendingOperations {
         String where = call.get(TO).map(to -> " to " + to).orElse("");
         if (call.isDryRun()) {
             Scan.Count count = Scan.count(source, "");
-            return Outcome.of("Would cancel " + count + where, count.messages());
+            return Outcome.of("Would cancel " + count + where, count.messages())
+                    .withSample(Samples.ofSchedule(call, source, count.messages()));
         }
         long atMost = call.services().node().ask(Administrator::figures).delayed();
         return call.start(new Jobs.Plan(
@@ -154,13 +164,17 @@ final class PendingOperations {
 
     private static String reschedule(Call call, MessageId id, ScheduleRequest request) {
         String outcome = call.change(changes -> changes.reschedule(request)).get(0);
+        refuseDueOrUnknown(id, outcome);
+        return outcome;
+    }
+
+    private static void refuseDueOrUnknown(MessageId id, String outcome) {
         if (outcome.equals("due"))
             throw AdminError.CONFLICT.because(
                     "the delivery time of " + id + " has come", "look for it with 'larchmq message browse'");
         if (outcome.equals("unknown"))
             throw AdminError.NOT_FOUND.because(
                     "there is no delayed message " + id, "look it up with 'larchmq schedule list'");
-        return outcome;
     }
 
     private static Outcome decide(

@@ -85,7 +85,8 @@ class OperationCommandTest {
                 .skip(1)
                 .map(word -> word.equals("DIR") ? broker.data.toString() : word)
                 .toArray(String[]::new));
-        return ran.err() + "exit code " + ran.exitCode();
+        // the sample of a dry run has ids and times, which differ from run to run
+        return ran.err().replaceAll("(?m)^(PLACE|4L\\d) .*\\R", "") + "exit code " + ran.exitCode();
     }
 
     @Test
