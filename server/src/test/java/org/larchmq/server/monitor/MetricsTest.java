@@ -100,6 +100,15 @@ class MetricsTest {
     }
 
     @Test
+    void aBrokerThatServesNoClientsSaysWhyItHasNoDestinations(@TempDir Path data) throws Exception {
+        try (var broker = new AdministeredBroker(data)) {
+            String owner = "Bearer " + broker.owner;
+            broker.start(() -> assertThat(scrape(broker, "*", owner)).contains("\nlarchmq_destinations_shown 0.0"));
+            assertThat(scrape(broker, "*", owner)).contains("\nlarchmq_destinations_shown 1.0");
+        }
+    }
+
+    @Test
     void theHistoryIsBoundedAndNeverNegative() {
         History history = new History();
         List<Address> watched = List.of();

@@ -54,6 +54,10 @@ class ClusterAdministrationTest {
                             "send", "orders", "x", "--data", brokers.get(2).data.toString()))
                     .contains("larchmq message send");
 
+            eventually(() -> assertThat(destinationMetrics(follower))
+                    .contains("larchmq_destinations_shown 0.0")
+                    .doesNotContain("queue://orders"));
+
             String healthWithLeader = health(follower);
 
             brokers.get(0).process.kill();
@@ -106,5 +110,14 @@ class ClusterAdministrationTest {
                 .send(request, HttpResponse.BodyHandlers.ofString())
                 .body()
                 .replaceAll("\\s", "");
+    }
+
+    private static String destinationMetrics(AdminClient broker) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(broker.url() + "/metrics?destination=*"))
+                .header("Authorization", "Bearer " + broker.token())
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 }
