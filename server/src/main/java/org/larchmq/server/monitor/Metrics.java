@@ -51,9 +51,18 @@ public final class Metrics {
         return metrics.out.text();
     }
 
-    /** The metrics of the destinations that match a pattern; none from a broker that serves no clients. */
+    /**
+     * The metrics of the destinations that match a pattern. A broker that serves no clients says only that: with the leader's
+     * series every sum over a cluster would count them several times, and with an error a healthy follower would be down.
+     */
     public static byte[] ofDestinations(Node node, NamePattern pattern) throws IOException {
-        if (node.phase() != Node.Phase.SERVING) return new byte[0];
+        Metrics metrics = new Metrics();
+        boolean isServing = node.phase() == Node.Phase.SERVING;
+        metrics.out.gauge(
+                "larchmq_destinations_shown",
+                "1 on the broker that serves clients; 0 on a follower or during recovery, where destinations have no series.",
+                isServing ? 1 : 0);
+        if (!isServing) return metrics.out.text();
         Listings.Filter filter =
                 (isTopic, name) -> pattern.matches(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name, "");
         Page<DestinationView> destinations = node.ask(shard ->
@@ -69,7 +78,6 @@ public final class Metrics {
                             + MOST_SERIES,
                     "use a narrower pattern");
         }
-        Metrics metrics = new Metrics();
         destinations.items().forEach(metrics::destination);
         subscriptions.items().stream().filter(SubscriptionView::durable).forEach(metrics::subscription);
         return metrics.out.text();

@@ -95,7 +95,7 @@ class MetricsTest {
             for (int i = 0; i < 1_001; i++) shop.send("q." + i, 1);
             assertThat(scrape(broker, "q.*", "Bearer " + broker.owner)).contains("at most 10000", "narrower pattern");
             assertThat(scrape(broker, "q.7", "Bearer " + broker.owner).lines().filter(line -> !line.startsWith("#")))
-                    .hasSize(Metrics.SERIES_PER_DESTINATION);
+                    .hasSize(1 + Metrics.SERIES_PER_DESTINATION);
         }
     }
 
