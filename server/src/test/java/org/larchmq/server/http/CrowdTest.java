@@ -102,4 +102,34 @@ class CrowdTest {
         });
         broker.call("user remove", "user", "eve");
     }
+
+    /** Begins 16 calls for each of two users, holds their bodies back, and waits until each has a place or is refused. */
+    private void holdPlaces(String... roles) throws IOException {
+        for (String user : List.of("eve", "mallory")) {
+            String request = "POST /api/v1/reload HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer "
+                    + broker.addUser(user, roles).token() + "\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n";
+            for (int i = 0; i < 16; i++) write(connect("127.0.0.1"), request);
+        }
+        for (Socket socket : sockets) assertThat(status(socket)).matches("HTTP/1.1 (100|429)");
+    }
+
+    private int whoami(String token) {
+        return broker.http("GET", "/api/v1/whoami", "Bearer " + token, "").statusCode();
+    }
+
+    @Test
+    void usersWithoutARoleLeaveRoomForThoseWithOne() throws IOException {
+        AdminClient vera = broker.addUser("vera", "viewer");
+        holdPlaces();
+        assertThat(whoami(vera.token())).isEqualTo(200);
+        assertThat(whoami(broker.owner)).isEqualTo(200);
+    }
+
+    @Test
+    void operatorsLeaveRoomForAdministrators() throws IOException {
+        AdminClient ann = broker.addUser("ann", "admin");
+        holdPlaces("operator");
+        assertThat(whoami(ann.token())).isEqualTo(200);
+        assertThat(whoami(broker.owner)).isEqualTo(200);
+    }
 }
