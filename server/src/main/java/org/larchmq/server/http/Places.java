@@ -5,33 +5,60 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Request;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.server.monitor.AdminError;
 
-/** Bounds the requests that are under way, and with them the memory of bodies and answers. Nobody gets more than half. Any thread. */
+/**
+ * Bounds the requests that are under way, and with them the memory of bodies and answers. Nobody gets more than half, and
+ * lower roles together leave room for higher ones. Any thread.
+ */
 final class Places {
     private static final int ALL = 32;
-    private static final int SHARE = ALL / 2;
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int BELOW_ADMIN = 24;
+    private static final int WITHOUT_ROLE = 16;
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Semaphore free = new Semaphore(ALL, true);
+    private final Bound all = new Bound(ALL, "other requests");
+    private final Bound belowAdmin = new Bound(BELOW_ADMIN, "requests of users without the role 'admin'");
+    private final Bound withoutRole = new Bound(WITHOUT_ROLE, "requests of users without a console role");
     private final Map<String, Integer> taken = new ConcurrentHashMap<>();
 
+    private record Bound(Semaphore free, String whenFull) {
+        Bound(int most, String what) {
+            this(new Semaphore(most, true), most + " " + what + " are under way");
+        }
+
+        void enter(Request request, long deadlineNanos) throws InterruptedException {
+            if (!free.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS))
+                throw AdminError.TOO_MANY.because(whenFull, "try again in a moment");
+            Request.addCompletionListener(request, failure -> free.release());
+        }
+    }
+
     /**
-     * Takes a place until the answer is written or the connection has ended.
+     * Takes any of the places until the answer is written or the connection has ended.
      *
      * @param who names the owner of the share in a sentence
      * @throws org.larchmq.server.monitor.AdminException TOO_MANY
      */
     void take(Request request, String who) throws InterruptedException {
-        if (taken.merge(who, 1, Integer::sum) > SHARE) {
+        take(request, who, ConsoleRole.ADMIN);
+    }
+
+    /** Takes one of the places that a role may use; see {@link #take(Request, String)}. */
+    void take(Request request, String who, ConsoleRole role) throws InterruptedException {
+        int share = (role == ConsoleRole.NONE ? WITHOUT_ROLE : ALL) / 2;
+        if (taken.merge(who, 1, Integer::sum) > share) {
             leave(who);
             throw AdminError.TOO_MANY.because(
-                    who + " has " + SHARE + " other requests under way", "wait for their answers");
+                    who + " has " + share + " other requests under way", "wait for their answers");
         }
         Request.addCompletionListener(request, failure -> leave(who));
-        if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS))
-            throw AdminError.TOO_MANY.because(ALL + " other requests are under way", "try again in a moment");
-        Request.addCompletionListener(request, failure -> free.release());
+        long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
+        // the narrowest bound first, so that a waiting request holds nothing that a higher role needs
+        if (role == ConsoleRole.NONE) withoutRole.enter(request, deadlineNanos);
+        if (role != ConsoleRole.ADMIN) belowAdmin.enter(request, deadlineNanos);
+        all.enter(request, deadlineNanos);
     }
 
     private void leave(String who) {

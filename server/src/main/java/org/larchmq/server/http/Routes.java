@@ -130,9 +130,9 @@ final class Routes extends Handler.Abstract {
         return Reply.json(200, gateway.call(operation, caller, asked.credentials("Bearer"), arguments));
     }
 
-    /** Keeps one user from taking all places, and so from locking out whoever could stop that. */
+    /** Keeps users from taking all places, and so from locking out whoever could stop that. */
     private void admit(Caller caller, Asked asked) throws InterruptedException {
-        calls.take(asked.request(), caller.who());
+        calls.take(asked.request(), caller.who(), gateway.roleOf(caller));
         Connection connection = asked.request().getConnectionMetaData().getConnection();
         crowd.spare(connection, true);
         Request.addCompletionListener(asked.request(), failure -> crowd.spare(connection, false));

@@ -77,6 +77,10 @@ public final class Gateway {
         authorize(new Call(Operations.named("destination list"), caller, "", Map.of(), services));
     }
 
+    public ConsoleRole roleOf(Caller caller) {
+        return services.access().rules().consoleRole(caller.user());
+    }
+
     /** A temporary destination belongs to its connection, whatever pattern its name happens to match. */
     private static void refuseTemporaries(Call call) {
         for (Operation.Need need : call.operation().needs()) {
