@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import javax.management.JMX;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +60,26 @@ class GatewayTest {
         assertThatThrownBy(() -> ann.call("job show", Map.of("id", 1))).hasMessageContaining("may not");
         ann.call("destination purge", Map.of("queue", "orders"));
         assertThat(ann.call("job show", Map.of("id", 2, "wait", 10))).containsEntry("state", "done");
+    }
+
+    @Test
+    void aPermissionToPauseCannotUseUpTheRoomForSettings() throws IOException {
+        for (int first = 0; first < 9_000; first += 500) setOrdering(IntStream.range(first, first + 500));
+        broker.call("permission grant", "role", "everybody", "permissions", "manage", "pattern", "orders");
+        AdminClient ann = broker.addUser("ann");
+        Map<String, String> orders = Map.of("destination", "orders");
+        assertThatThrownBy(() -> ann.call("destination pause", orders)).hasMessageContaining("kept for operators");
+        broker.addUser("otto", "operator").call("destination pause", orders);
+        broker.call("destination set", "destination", "orders", "setting", "ordering", "value", "none");
+        ann.call("destination resume", orders); // needs no room
+    }
+
+    private void setOrdering(IntStream queues) {
+        broker.administration
+                .node()
+                .ask(shard -> CompletableFuture.allOf(
+                        queues.mapToObj(n -> shard.changes().set("queue://q" + n, "ordering", "none"))
+                                .toArray(CompletableFuture<?>[]::new)));
     }
 
     @Test
