@@ -88,8 +88,12 @@ public final class Changes {
         return changeSettings(() -> rooms.settings().unset(pattern, name));
     }
 
-    /** Pauses or resumes one destination, and leaves a setting only where the destination differs from its rules. */
-    public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused) {
+    /**
+     * Pauses or resumes one destination, and leaves a setting only where the destination differs from its rules.
+     *
+     * @param mayUseReserve whether a new setting may take the room that is kept for operators
+     */
+    public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused, boolean mayUseReserve) {
         return changeSettings(() -> {
             Destination destination = Listings.find(state, isTopic, name);
             if (name.contains("*") || name.contains(">")) {
@@ -103,6 +107,7 @@ public final class Changes {
             if (settings.policy().isPaused(destination) == paused) return;
             if (settings.current().getOrDefault(pattern, Map.of()).containsKey(setting))
                 settings.unset(pattern, setting);
+            else if (!mayUseReserve) settings.checkRoomOutsideReserve();
             if (settings.policy().isPaused(destination) != paused)
                 settings.set(pattern, setting, Boolean.toString(paused));
         });

@@ -16,6 +16,9 @@ public final class SettingChanges {
     /** Values that can be set at run time. */
     public static final int MOST = 10_000;
 
+    /** The last values of {@link #MOST}, which only operators can set. */
+    private static final int RESERVED = 1_000;
+
     private final RunTimeSettings current;
     private final Journal journal;
     private final DestinationPolicy policy;
@@ -60,6 +63,15 @@ public final class SettingChanges {
                             + " into the configuration file");
         }
         append(new SettingChanged(pattern, name, value));
+    }
+
+    /** @throws ProtocolException LIMIT_REACHED when one more value would come out of the operators' reserve */
+    public void checkRoomOutsideReserve() {
+        if (current.size() < MOST - RESERVED) return;
+        throw new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "there are " + current.size() + " settings of destinations, and the remaining room is kept for"
+                        + " operators; resume destinations that are paused, or ask an operator");
     }
 
     /**

@@ -51,7 +51,7 @@ public final class OperatorScript {
             case "destination delete" ->
                 changes.delete(operands[0].startsWith("topic"), operands[0].split(" ", 2)[1], false);
             case "destination pause", "destination resume" ->
-                changes.pause(false, operands[0], words[1].equals("pause"));
+                changes.pause(false, operands[0], words[1].equals("pause"), true);
             case "subscription delete" -> changes.unsubscribe(operands[1], operands[0], false);
             case "transactions list" -> CompletableFuture.completedFuture(administrator.transactions(0, 100));
             case "transactions commit", "transactions rollback" ->

@@ -5,6 +5,7 @@ import static org.larchmq.server.operation.Parameter.DESTINATION;
 
 import java.util.List;
 import java.util.Optional;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.query.Listings;
@@ -115,7 +116,8 @@ public final class DestinationOperations {
 
     private static Outcome pause(Call call, boolean paused) {
         Address address = call.get(DESTINATION);
-        call.change(changes -> changes.pause(address.isTopic(), address.name(), paused));
+        boolean isOperator = call.hasRole(ConsoleRole.OPERATOR);
+        call.change(changes -> changes.pause(address.isTopic(), address.name(), paused, isOperator));
         return Outcome.of((paused ? "Paused " : "Resumed ") + address);
     }
 
