@@ -364,6 +364,24 @@ class ConsoleIT {
     }
 
     @Test
+    void aFieldThatIsEditedWhileThePreviewLoadsNeedsAnotherPreview() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        shop.send("orders", 5);
+        browser.go("destination?name=orders").click("Delete").type("selector", "n < 4");
+        browser.script("""
+                const real = window.fetch;
+                const held = new Promise(resolve => window.release = resolve);
+                window.fetch = (url, options) => held.then(() => real(url, options));""");
+        browser.clickIn("//dialog", "Preview");
+        eventually(() -> assertThat(browser.all("dialog [aria-busy=true]")).hasSize(1));
+        browser.type("selector", "n < 2").script("window.release()");
+        eventually(() -> assertThat(browser.all("dialog [aria-busy=true]")).isEmpty());
+        assertThat(browser.text()).doesNotContain("Would delete 4");
+        browser.preview("Would delete 2 messages").confirm("Delete", "Job");
+        assertHolds("orders", 3);
+    }
+
+    @Test
     void theKeyboardIsEnough() throws Exception {
         startAs(ConsoleRole.OPERATOR);
         browser.go("destinations")
