@@ -28,14 +28,27 @@ function noticeOf({summary, job}) {
 
 export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, then}) {
   const element = useRef();
+  const edits = useRef(0);
   const [{busy, problem, preview}, setState] = useState({});
   const close = () => element.current?.close();
+
+  function edited() {
+    edits.current++;
+    if (!busy) setState({});
+  }
+
+  /** Drops a preview whose fields were edited while it loaded: confirming it would not do what the form shows. */
+  async function showPreview(parameters) {
+    const editsBefore = edits.current;
+    const outcome = await post(operation, {...parameters, dryRun: true});
+    setState(edits.current === editsBefore ? {preview: {parameters, ...outcome}} : {});
+  }
 
   async function submit(inputs) {
     setState({busy: true, preview});
     try {
       const parameters = preview?.parameters ?? {...values, ...convert(inputs)};
-      if (destroys && !preview) return setState({preview: {parameters, ...await post(operation, {...parameters, dryRun: true})}});
+      if (destroys && !preview) return await showPreview(parameters);
       const outcome = await post(operation, parameters);
       close();
       if (then) history.pushState(null, '', then);
@@ -51,7 +64,7 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
   }, []);
 
   return h('dialog', {ref: element, 'aria-labelledby': 'dialog-title', onClose: () => share({dialog: null})},
-    h('form', {onSubmit: submitted(inputs => busy || submit(inputs)), onInput: () => busy || setState({}), 'aria-busy': busy},
+    h('form', {onSubmit: submitted(inputs => busy || submit(inputs)), onInput: edited, 'aria-busy': busy},
       h('h2', {id: 'dialog-title'}, title ?? label),
       help && note(help),
       fields,
