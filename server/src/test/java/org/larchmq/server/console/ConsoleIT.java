@@ -382,6 +382,19 @@ class ConsoleIT {
     }
 
     @Test
+    void anAdministratorSetsAndRemovesLimitsOfAUser() throws Exception {
+        startAs(ConsoleRole.ADMIN);
+        browser.go("security")
+                .click("Set limits")
+                .type("connections", "3")
+                .type("consumers", "7")
+                .inspect("limits");
+        browser.confirm("Set limits", "Changed").sees("connections 3, consumers 7");
+        browser.click("Set limits").type("connections", "0").confirm("Set limits", "Changed");
+        assertThat(broker.items("user list").get(0)).containsEntry("limits", Map.of("consumers", 7L));
+    }
+
+    @Test
     void theKeyboardIsEnough() throws Exception {
         startAs(ConsoleRole.OPERATOR);
         browser.go("destinations")

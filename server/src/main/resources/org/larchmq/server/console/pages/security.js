@@ -7,6 +7,14 @@ import {actions, badge, code, column, field, figure, filters, foreign, heading, 
 import {useBrokerChoice} from './overview.js';
 
 const PERMISSIONS = ['send', 'consume', 'browse', 'create', 'delete', 'manage'];
+const LIMITS = {
+  connections: 'Connections',
+  sessions: 'Sessions that send',
+  consumers: 'Consumers and browsers',
+  destinations: 'Destinations that the user has created',
+  messagesPerSecond: 'Messages per second',
+  bytesPerSecond: 'Bytes per second',
+};
 
 function Verdict(question) {
   return loaded(useAnswer('permission test', question), ({allowed, reason}) =>
@@ -25,13 +33,29 @@ const userAction = (label, known) => action(label, 'user set', {
   convert: inputs => ({...given(inputs), roles: inputs.roles.split(',').map(role => role.trim()).filter(Boolean)}),
 });
 
+const limitsAction = ({user, limits}) => action('Set limits', 'user set', {
+  title: ['Limits of ', foreign(user)],
+  help: 'Each limit holds for all connections of the user together. An empty field or 0 means no limit.',
+  values: {user},
+  fields: Object.entries(LIMITS).map(([name, label]) => field(name, label, {type: 'number', min: 0, value: limits[name]})),
+  convert: inputs => ({
+    limits: Object.fromEntries(Object.keys(LIMITS)
+      .map(name => [name, Number(inputs[name])])
+      .filter(([name, value]) => value !== (limits[name] ?? 0))),
+  }),
+});
+
 const users = () => section('Users', list('user list', {
   empty: 'There are no users yet.',
   columns: [
     column('User', row => [foreign(row.user), !row.hasPassword && badge('certificate only')]),
     column('Roles', row => row.roles.join(', ')),
     column('Limits', row => Object.entries(row.limits).map(([name, value]) => `${name} ${number(value)}`).join(', ') || 'none'),
-    actions(row => [userAction('Change', row), action('Remove', 'user remove', {values: {user: row.user}, destroys: true})]),
+    actions(row => [
+      userAction('Change', row),
+      limitsAction(row),
+      action('Remove', 'user remove', {values: {user: row.user}, destroys: true}),
+    ]),
   ],
 }), userAction('Add user'));
 
