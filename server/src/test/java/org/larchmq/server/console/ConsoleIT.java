@@ -395,6 +395,18 @@ class ConsoleIT {
     }
 
     @Test
+    void aTopicShowsWhatItsSubscriptionsHaveDropped() throws Exception {
+        startAs(ConsoleRole.VIEWER);
+        String topic = "topic://prices";
+        shop.subscribe("prices", "eu");
+        broker.call("destination set", "destination", topic, "setting", "limit.whenFull", "value", "drop-oldest");
+        broker.call("destination set", "destination", topic, "setting", "limit.messages", "value", "2");
+        for (int i = 0; i < 5; i++) broker.call("message send", "destination", topic, "text", "price");
+        browser.go("destination?name=" + topic);
+        eventually(() -> assertThat(browser.text()).containsPattern("[1-6] dropped at a limit"));
+    }
+
+    @Test
     void theKeyboardIsEnough() throws Exception {
         startAs(ConsoleRole.OPERATOR);
         browser.go("destinations")

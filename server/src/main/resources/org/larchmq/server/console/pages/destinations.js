@@ -40,6 +40,10 @@ export function Destinations({values: {search, kind, sort}}) {
   ];
 }
 
+// Only subscriptions of topics drop their oldest messages at a limit.
+const losses = ({destination, counts}) =>
+  `${number(counts.expired)} expired${isTopic(destination) ? `, ${number(counts.dropped)} dropped at a limit` : ''}`;
+
 export function Destination({values}) {
   const destination = values.name ?? '';
   const shown = useAnswer('destination show', {destination});
@@ -55,7 +59,7 @@ export function Destination({values}) {
         ['Delayed', link('schedule', {destination}, number(figures.delayed))],
         ['Consumers', number(figures.consumers)],
         ['Redelivered', number(figures.counts.redelivered), 'since the start'],
-        ['Dead-lettered', number(figures.counts.deadLettered), `${number(figures.counts.expired)} expired`]),
+        ['Dead-lettered', number(figures.counts.deadLettered), losses(figures)]),
       charts(history),
       details(figures, settings, values),
     ]),
