@@ -115,21 +115,7 @@ class ConsoleIT {
                         "limits.maxMessage=101MiB",
                         "store.segmentSize=256MiB"))
                 .start();
-        Shop busy = keep(new Shop(broker.port()));
-        var consumer = busy.context.createConsumer(busy.context.createQueue("clicks"));
-        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
-        keep(() -> {
-            load.shutdown();
-            load.awaitTermination(1, TimeUnit.MINUTES);
-        });
-        load.scheduleWithFixedDelay(
-                () -> {
-                    busy.send("clicks", 50);
-                    for (int i = 0; i < 50; i++) consumer.receive(1_000);
-                },
-                0,
-                100,
-                TimeUnit.MILLISECONDS);
+        keepBusy(broker.port());
         shop = keep(new Shop(broker.port()));
         broker.call(
                 "user set",
@@ -140,6 +126,28 @@ class ConsoleIT {
                 "roles",
                 role == ConsoleRole.NONE ? List.of() : List.of(role.toString()));
         browser.open(broker.url()).logIn("ann", broker.password);
+    }
+
+    /** Sends and receives on the queue "clicks" until the test ends, the connection is lost or the result is closed. */
+    private AutoCloseable keepBusy(int port) {
+        Shop busy = new Shop(port);
+        var consumer = busy.context.createConsumer(busy.context.createQueue("clicks"));
+        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+        load.scheduleWithFixedDelay(
+                () -> {
+                    busy.send("clicks", 50);
+                    for (int i = 0; i < 50; i++) consumer.receive(1_000);
+                },
+                0,
+                100,
+                TimeUnit.MILLISECONDS);
+        AutoCloseable end = () -> {
+            if (load.isShutdown()) return;
+            load.shutdown();
+            load.awaitTermination(1, TimeUnit.MINUTES);
+            busy.close();
+        };
+        return keep(end);
     }
 
     private void fill() throws Exception {
@@ -443,24 +451,28 @@ class ConsoleIT {
     @Test
     void behindAProxyItOutlivesAKillAndTellsOfAnUpgrade() throws Exception {
         PathProxy proxy = keep(new PathProxy(scratch.resolve("tls")));
-        LarchProcess process = startBehind(proxy);
+        LarchProcess process = startBehind(proxy, 0);
+        int port = RunningBroker.read(scratch.resolve("data")).orElseThrow().port();
+        AutoCloseable load = keepBusy(port);
         String password = UUID.randomUUID().toString();
         AdminClient owner =
                 AdminClient.of(RunningBroker.read(scratch.resolve("data")).orElseThrow());
         owner.call("user set", Map.of("user", "ann", "password", password, "roles", List.of("viewer")));
         owner.call("destination create", Map.of("destination", "orders"));
-        browser.open(proxy.url() + "#/destinations").logIn("ann", password).sees("orders");
+        browser.open(proxy.url() + "#/destinations").logIn("ann", password).sees("orders", "clicks");
         process.kill();
         browser.sees("does not answer", "out of date", "orders").inspect("broker-down");
-        startBehind(proxy);
-        browser.sees("the broker has restarted").logIn("ann", password).sees("Total in", "orders");
+        startBehind(proxy, port); // a client that waits for its broker can end now
+        load.close();
+        keepBusy(port);
+        browser.sees("the broker has restarted").logIn("ann", password).sees("Total in", "orders", "clicks");
         proxy.upgraded = true;
         browser.sees("The broker was upgraded");
     }
 
-    private LarchProcess startBehind(PathProxy proxy) throws Exception {
+    private LarchProcess startBehind(PathProxy proxy, int port) throws Exception {
         LarchProcess process = keep(LarchProcess.main(
-                scratch, "start", "--data", scratch.resolve("data").toString(), "--port", "0"));
+                scratch, "start", "--data", scratch.resolve("data").toString(), "--port", "" + port));
         process.awaitReady();
         proxy.brokerUrl =
                 RunningBroker.read(scratch.resolve("data")).orElseThrow().adminUrl();
