@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.server.console.Browser.eventually;
 
+import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.LarchProcess;
 import org.larchmq.server.Shop;
@@ -412,6 +414,31 @@ class ConsoleIT {
         for (int i = 0; i < 5; i++) broker.call("message send", "destination", topic, "text", "price");
         browser.go("destination?name=" + topic);
         eventually(() -> assertThat(browser.text()).containsPattern("[1-6] dropped at a limit"));
+    }
+
+    @Test
+    void markupInUserNamesAndClientIdsIsShownAndNothingRuns() throws Exception {
+        startAs(ConsoleRole.ADMIN);
+        String user = "user" + MARKUP;
+        String client = "client" + MARKUP;
+        broker.addUser(user, "viewer");
+        var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port());
+        JMSContext context = keep(factory.createContext(user, broker.password));
+        context.setClientID(client);
+        context.createDurableConsumer(context.createTopic("prices"), "eu");
+        Object id = broker.items("connection list", "search", user).get(0).get("id");
+        String consumers = "destination?name=topic://prices&tab=Consumers";
+        for (String page : List.of("connections", "connection?id=" + id, consumers)) showsAsText(page, user, client);
+        showsAsText("subscriptions", client);
+        showsAsText("security", user);
+        showsAsText("audit", user);
+        browser.clickIn("//header", "Log out").sees("Password").logIn(user, broker.password);
+        showsAsText("overview", user);
+        assertThat(browser.script("return window.owned")).isNull();
+    }
+
+    private static void showsAsText(String page, String... texts) {
+        assertThat(browser.go(page).sees(texts).all("body img, body script")).isEmpty();
     }
 
     @Test
