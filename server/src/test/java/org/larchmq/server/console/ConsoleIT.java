@@ -35,6 +35,7 @@ import org.larchmq.server.LarchProcess;
 import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
+import org.larchmq.server.process.TestBrokers;
 import org.openqa.selenium.Keys;
 
 /** The console in a real browser, against a broker that is sending and delivering. Runs with {@code mvn -Pconsole verify}. */
@@ -439,6 +440,21 @@ class ConsoleIT {
 
     private static void showsAsText(String page, String... texts) {
         assertThat(browser.go(page).sees(texts).all("body img, body script")).isEmpty();
+    }
+
+    @Test
+    void aFollowerShowsItsClusterAndABrokerThatIsAway() throws Exception {
+        TestBrokers brokers = keep(new TestBrokers(scratch));
+        brokers.startThree();
+        AdminClient follower =
+                AdminClient.of(RunningBroker.read(brokers.get(2).data).orElseThrow());
+        Object ticket = follower.call("console", Map.of()).get("token");
+        browser.open(follower.url() + "/#/login?ticket=" + ticket)
+                .sees("3 of 3 brokers", "Cluster test", "Clients connect to", "those of the leader")
+                .inspect("cluster");
+        browser.go("settings?search=store").click("The leader").sees("Each broker has settings", "store.flush");
+        brokers.get(1).process.kill();
+        browser.go("overview").sees("2 of 3 brokers", "away").inspect("cluster-broker-away");
     }
 
     @Test

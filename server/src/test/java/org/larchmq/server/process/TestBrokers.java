@@ -16,15 +16,15 @@ import javax.naming.NamingException;
 import org.larchmq.server.LarchProcess;
 
 /** The brokers of one cluster, each a real process with its own disk and sockets; closing kills them. */
-final class TestBrokers implements AutoCloseable {
+public final class TestBrokers implements AutoCloseable {
     private static final Pattern SEED = Pattern.compile("Other brokers join with --seed (127\\.0\\.0\\.1:\\d+)");
 
     private final Path directory;
     private final List<Broker> brokers = new ArrayList<>();
 
-    static final class Broker {
-        final Path data;
-        LarchProcess process;
+    public static final class Broker {
+        public final Path data;
+        public LarchProcess process;
         int port;
         String seed;
 
@@ -33,19 +33,19 @@ final class TestBrokers implements AutoCloseable {
         }
     }
 
-    TestBrokers(Path directory) {
+    public TestBrokers(Path directory) {
         this.directory = directory;
     }
 
     /** Starts three; the first one leads. */
-    void startThree() throws Exception {
+    public void startThree() throws Exception {
         start(add("data0"), "--port", "0", "--bootstrap");
         start(add("data1"), "--port", "0", "--seed", get(0).seed);
         start(add("data2"), "--port", "0", "--seed", get(0).seed);
         get(0).process.awaitError("3 of 3 replicas confirm from now on");
     }
 
-    Broker get(int number) {
+    public Broker get(int number) {
         return brokers.get(number);
     }
 
