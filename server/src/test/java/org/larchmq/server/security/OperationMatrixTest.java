@@ -1,6 +1,7 @@
 package org.larchmq.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.cli.ExitCodes;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
@@ -132,10 +134,25 @@ class OperationMatrixTest {
         }
     }
 
-    private static boolean byCommand(Operation operation, Map<String, String> arguments, String user) {
+    /** A command counts as allowed when it succeeds, or fails for the reason that the broker gives over HTTP. */
+    private boolean byCommand(Operation operation, Map<String, String> arguments, String user) {
         String line = operation.name() + " " + String.join(" ", arguments.values()) + " --context " + user;
         if (operation.effect() == Operation.Effect.DESTROYS) line += " --yes";
         if (operation.name().equals("user set")) line += " --limit connections=1";
-        return !AdministeredBroker.run(line.split(" +")).err().contains("user '" + user + "' may not call");
+        AdministeredBroker.Ran ran = AdministeredBroker.run(line.split(" +"));
+        String what = line + ": " + ran;
+        boolean isCheck = operation.name().equals("check"); // its exit code is the worst status
+        if (ran.err().contains("user '" + user + "' may not call")) {
+            assertThat(ran.exitCode()).as(what).isEqualTo(isCheck ? 2 : ExitCodes.NOT_PERMITTED);
+            return false;
+        }
+        if (ran.exitCode() == ExitCodes.OK || isCheck && ran.err().isEmpty()) return true;
+        AdminException reason = assertThrows(
+                AdminException.class, () -> broker.client(tokens.get(user)).call(operation.name(), arguments), what);
+        assertThat(reason.error())
+                .as(what)
+                .isIn(AdminError.NOT_FOUND, AdminError.BAD_REQUEST, AdminError.CONFLICT, AdminError.IN_USE);
+        assertThat(ran.err()).as(line).contains(reason.problem().message());
+        return true;
     }
 }
