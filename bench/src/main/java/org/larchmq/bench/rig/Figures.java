@@ -138,7 +138,8 @@ final class Figures {
     private void compare(String queue, Shown before, Shown after, long found) {
         long expected = before.takenUntil(after);
         if (found == expected || isDamaged && found < expected) return;
-        rig.failed("%s: the figures say %d messages, the drain found %d: %s, %s", queue, expected, found, before, after);
+        rig.failed(
+                "%s: the figures say %d messages, the drain found %d: %s, %s", queue, expected, found, before, after);
     }
 
     /** Waits a little, since the last acknowledgements may be under way. */

@@ -142,7 +142,8 @@ public final class HalfListeners {
             if (running.contains(half) && !isUrgent) return Knowledge.RUNNING;
             return listener.check(new Question(this, half, preparedAtMillis, checks, messages(in)));
         } catch (Throwable e) { // anything that an application throws
-            failures.warn("LMQ623 The listener of group '" + group + "' does not know what became of a half message", e);
+            failures.warn(
+                    "LMQ623 The listener of group '" + group + "' does not know what became of a half message", e);
             return Knowledge.UNKNOWN;
         }
     }

@@ -138,7 +138,8 @@ final class ListenerDispatcher {
             return true;
         } catch (Throwable e) { // anything that a server throws
             failures.warn(
-                    "LMQ610 A server's endpoint takes no messages of " + consumer.destination() + " now; they go back", e);
+                    "LMQ610 A server's endpoint takes no messages of " + consumer.destination() + " now; they go back",
+                    e);
             session.parts().redelivery().returnUnseen(consumer);
             feed.pause(pauses.nextNanos());
             return false;

@@ -207,7 +207,7 @@ final class SessionCore implements BranchSession {
 
     private void awaitCompletions(int timeoutMillis) {
         if (parts.completions().awaitAll(timeoutMillis)) return;
-        LOG.warn("LMQ617 Completion listeners have not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
+        LOG.warn("LMQ617 Completion listeners still run after {} ms (closeTimeout)", options.closeTimeoutMillis());
     }
 
     /** Makes {@link #reset} close the session, which the application does not know. */
