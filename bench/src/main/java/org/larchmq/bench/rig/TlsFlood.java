@@ -45,7 +45,7 @@ final class TlsFlood extends Rig {
         double ratio = Watched.median(ratios);
         say("p99 beside an attack / alone, median of %d pairs: %.2f", ratios.size(), ratio);
         if (ratio >= FACTOR) failed("p99 of the honest clients is %.2f times that alone", ratio);
-        broker.stop(STOP_LIMIT);
+        checkAndStop(broker);
     }
 
     private void attack(HonestClients clients, int tlsPort, Path certificate) throws IOException, InterruptedException {
