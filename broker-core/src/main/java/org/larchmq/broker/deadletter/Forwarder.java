@@ -60,6 +60,8 @@ public final class Forwarder {
      * messages of its key from being consumed. A message in memory may not, since such messages are still taken.
      */
     public boolean hasRoomFor(WaitingMessage message) {
+        // it is dropped, which writes nothing
+        if (message.inMemory() && message.subscription().destination().kind().isTemporary()) return true;
         return log.acceptsMessages() || !message.inMemory() && log.usableBytes() >= log.reservedBytes() / 4;
     }
 
