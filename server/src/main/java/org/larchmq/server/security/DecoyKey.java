@@ -2,6 +2,7 @@ package org.larchmq.server.security;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.larchmq.scram.ScramVerifier;
@@ -16,20 +17,22 @@ final class DecoyKey {
     private static final Logger LOG = LoggerFactory.getLogger(DecoyKey.class);
 
     private final Path file;
-    private volatile ScramVerifier key; // null when it cannot be stored
+    private volatile ScramVerifier key; // null when it cannot be read or stored
     private boolean needsWriting; // guarded by this
 
     DecoyKey(Path usersFile) {
         file = usersFile.resolveSibling(usersFile.getFileName() + ".key");
         try {
             key = ScramVerifier.parse(Files.readString(file).strip());
-        } catch (IOException | IllegalArgumentException missingOrDamaged) {
+        } catch (NoSuchFileException | IllegalArgumentException missingOrDamaged) {
             key = ScramVerifier.ofNobody();
             needsWriting = true;
+        } catch (IOException e) {
+            giveUp(e); // a new key in its place would change all salts
         }
     }
 
-    /** Returns the key; empty when it could not be stored, since it would then change at every start. */
+    /** Returns the key; empty when it could not be read or stored, since it would then change at every start. */
     Optional<ScramVerifier> get() {
         return Optional.ofNullable(key);
     }
@@ -41,12 +44,16 @@ final class DecoyKey {
         try {
             PrivateFile.write(file, key.text() + "\n");
         } catch (IOException e) {
-            key = null;
-            LOG.warn(
-                    "LMQ415 The file {} cannot be written, so a new password can show strangers which users exist: {}."
-                            + " Remedy: let the broker's user write to its directory, and restart",
-                    file,
-                    e.toString());
+            giveUp(e);
         }
+    }
+
+    private void giveUp(IOException why) {
+        key = null;
+        LOG.warn(
+                "LMQ415 The file {} cannot be used, so a new password can show strangers which users exist: {}."
+                        + " Remedy: let the broker's user read it and write to its directory, and restart",
+                file,
+                why.toString());
     }
 }
