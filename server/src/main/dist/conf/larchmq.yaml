@@ -69,6 +69,10 @@ tls:
   ## Whether clients show a certificate. One that is shown must be trusted.
   # clientCertificates: no
 
+  ## Whether an address has to wait whose handshakes lead to no login. Switch it off behind a load
+  ## balancer that hides the addresses of clients and has limits of its own.
+  # paceHandshakes: true
+
   ## Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that
   ## user, without a password. auto has every client log in with a password.
   # userFromSubject: auto

@@ -10,8 +10,10 @@ import org.larchmq.tls.TlsFiles;
  * @param files              what the broker shows and trusts; null when it has no TLS
  * @param clientCertificates whether clients show one
  * @param insecure           whether other machines may connect without TLS
+ * @param paceHandshakes     whether an address has to wait whose handshakes lead to no login
  */
-public record TlsSettings(int port, TlsFiles files, ClientCertificates clientCertificates, boolean insecure) {
+public record TlsSettings(
+        int port, TlsFiles files, ClientCertificates clientCertificates, boolean insecure, boolean paceHandshakes) {
     /** Loopback addresses only, without TLS. */
     public static final TlsSettings NONE = new TlsSettings(0, null, ClientCertificates.NO, false);
 
@@ -34,6 +36,11 @@ public record TlsSettings(int port, TlsFiles files, ClientCertificates clientCer
             throw new IllegalArgumentException(
                     "tls.trust must be set when clients show certificates: it has those that sign them");
         }
+    }
+
+    /** Makes settings with paced handshakes. */
+    public TlsSettings(int port, TlsFiles files, ClientCertificates clientCertificates, boolean insecure) {
+        this(port, files, clientCertificates, insecure, true);
     }
 
     public boolean isOn() {

@@ -336,6 +336,7 @@ final class ConnectionHandler extends LastHandler {
     /** Who the client is. Returns the connection that it had before; null for none. */
     ConnectionHandler identify(ClientIdentity client, long reconnectsAs) {
         handshakeTimeout.cancel(false); // the rest is the broker's affair
+        TlsGate.loggedIn(context.pipeline());
         identity = client;
         connectionId = reconnectsAs;
         return endpoint.takeConnectionId(reconnectsAs, this);
@@ -404,6 +405,7 @@ final class ConnectionHandler extends LastHandler {
         Serving to = serving.forClient(isEncrypted());
         Runnable step = () -> {
             cost.closedCleanly();
+            if (identity == null) TlsGate.sentOn(context.pipeline());
             if (to instanceof Serving.Elsewhere other) {
                 ByteWriter out = new ByteWriter(64);
                 new RedirectFrame(other.epoch(), other.leader()).encode(out);
@@ -419,7 +421,8 @@ final class ConnectionHandler extends LastHandler {
     private void end(ByteWriter lastWords) {
         if (stage == Stage.CLOSED) return;
         stage = Stage.CLOSED;
-        write(lastWords).addListener(ChannelFutureListener.CLOSE);
+        if (TlsGate.keepsWaiting(context.pipeline())) context.close();
+        else write(lastWords).addListener(ChannelFutureListener.CLOSE);
         tasks.executeLater(() -> context.close(), FATAL_MILLIS);
         shardSide.endSessionSoon();
     }

@@ -94,11 +94,8 @@ public final class Listener {
 
     /** Takes the connections that the operating system has accepted. */
     private static final class Connections extends LastHandler {
-        /** What is read of one connection in a turn of its loop. */
+        /** What is read of one connection without TLS in a turn of its loop. */
         private static final int LARGEST_READ_BYTES = 256 * 1024;
-
-        /** The same with TLS, where the smallest records cost the most time for their size. */
-        private static final int LARGEST_ENCRYPTED_READ_BYTES = 32 * 1024;
 
         /** Connections that are accepted in a turn of the loop. */
         private static final int ACCEPTED_AT_ONCE = 2;
@@ -113,15 +110,14 @@ public final class Listener {
 
         private final EventLoopGroup loops;
         private final TlsEnd tls; // null without
-        private final RecvByteBufAllocator reads;
+        private final RecvByteBufAllocator reads =
+                new AdaptiveRecvByteBufAllocator(2048, 16 * 1024, LARGEST_READ_BYTES).maxMessagesPerRead(1);
         private final Supplier<ChannelHandler> handlers;
 
         Connections(EventLoopGroup loops, TlsEnd tls, Supplier<ChannelHandler> handlers) {
             this.handlers = handlers;
             this.loops = loops;
             this.tls = tls;
-            int largest = tls == null ? LARGEST_READ_BYTES : LARGEST_ENCRYPTED_READ_BYTES;
-            reads = new AdaptiveRecvByteBufAllocator(2048, 16 * 1024, largest).maxMessagesPerRead(1);
         }
 
         void acceptOn(Channel listening) {
@@ -138,7 +134,7 @@ public final class Listener {
             try {
                 SocketChannelConfig config = connection.config();
                 config.setAllocator(PooledByteBufAllocator.DEFAULT);
-                config.setRecvByteBufAllocator(reads);
+                config.setRecvByteBufAllocator(tls == null ? reads : new EncryptedReads(connection.pipeline()));
                 config.setWriteBufferWaterMark(WAITING_BYTES);
                 config.setTcpNoDelay(true);
                 if (config instanceof EpollSocketChannelConfig linux) linux.setTcpNotSentLowAt(UNSENT_BYTES);

@@ -2,6 +2,8 @@ package org.larchmq.protocol.net;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetAddress;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
@@ -25,6 +27,8 @@ public final class TlsEnd implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsEnd.class);
     private static final int LOOK_SECONDS = 10;
     private static final long GOODBYE_MILLIS = 500;
+    private static final long TICKS_UNTIL_WARNING = 5_000 / HandshakePace.TICK_MILLIS;
+    private static final int TICKS_BETWEEN_WARNINGS = (int) (60_000 / HandshakePace.TICK_MILLIS);
     private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     /** The fastest first; each keeps earlier traffic secret when the key is stolen. */
@@ -40,16 +44,20 @@ public final class TlsEnd implements AutoCloseable {
 
     private final CurrentTls files;
     private final ClientCertificates clients;
+    private final boolean pacesHandshakes;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread made = new Thread(task, "larchmq-tls");
         made.setDaemon(true);
         return made;
     });
+    private final HandshakePace pace = new HandshakePace();
     private int looksWithTrouble;
+    private int ticksWithWaiting;
 
     private TlsEnd(TlsSettings settings) {
         files = new CurrentTls(settings.files());
         clients = settings.clientCertificates();
+        pacesHandshakes = settings.paceHandshakes();
     }
 
     /** @throws TlsException when the files cannot be used */
@@ -62,6 +70,8 @@ public final class TlsEnd implements AutoCloseable {
             throw e;
         }
         end.thread.scheduleWithFixedDelay(end::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        long tickMillis = HandshakePace.TICK_MILLIS;
+        end.thread.scheduleWithFixedDelay(end::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
         return end;
     }
 
@@ -71,6 +81,22 @@ public final class TlsEnd implements AutoCloseable {
                 again,
                 tls.certificate().getSubjectX500Principal(),
                 tls.certificate().getNotAfter().toInstant());
+        try {
+            tls.certificate().checkValidity();
+        } catch (CertificateException e) {
+            LOG.warn(
+                    "LMQ421 Clients will refuse the certificate ({}). Remedy: replace tls.certificate", e.getMessage());
+        }
+    }
+
+    private void tick() {
+        int waiting = pace.tick();
+        ticksWithWaiting = waiting == 0 ? 0 : ticksWithWaiting % TICKS_BETWEEN_WARNINGS + 1;
+        if (ticksWithWaiting != TICKS_UNTIL_WARNING) return;
+        LOG.warn(
+                "LMQ420 {} TLS handshakes wait, because others from their addresses did not lead to a login. Remedy: look"
+                        + " for clients that are refused again and again, or for an attack; see tls.paceHandshakes",
+                waiting);
     }
 
     /** Takes up what has changed. A replacement under way shows files that do not fit, so that only a second look reports it. */
@@ -92,8 +118,17 @@ public final class TlsEnd implements AutoCloseable {
         return files.last().certificate();
     }
 
+    /** Returns whether a handshake may begin now; see {@link HandshakePace#mayBegin}. */
+    boolean mayBegin(InetAddress address, Runnable later) {
+        return !pacesHandshakes || pace.mayBegin(address, later);
+    }
+
+    HandshakePace pace() {
+        return pace;
+    }
+
     /** Makes what encrypts one connection that a client has made. */
-    SslHandler accepting(Channel channel) {
+    SslHandler accepting(Channel channel, InetAddress address) {
         SSLEngine engine = files.last().context().createSSLEngine();
         engine.setUseClientMode(false);
         var parameters = engine.getSSLParameters();
@@ -108,7 +143,8 @@ public final class TlsEnd implements AutoCloseable {
                 engine,
                 task -> thread.execute(() -> {
                     if (channel.isActive()) task.run();
-                }));
+                }),
+                use -> pace.used(address, use));
         handler.setHandshakeTimeoutMillis(0); // the connection has a timeout of its own until the client has logged in
         handler.setCloseNotifyFlushTimeoutMillis(GOODBYE_MILLIS);
         return handler;

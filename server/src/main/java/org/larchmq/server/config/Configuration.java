@@ -267,7 +267,8 @@ public final class Configuration {
                 password == null ? Password.NONE : Password.inFile(password),
                 file(SettingKeys.TLS_TRUST, dataDirectory),
                 Password.NONE);
-        return new TlsSettings(port, files, (ClientCertificates) parsed(SettingKeys.CLIENT_CERTIFICATES), insecure);
+        var clients = (ClientCertificates) parsed(SettingKeys.CLIENT_CERTIFICATES);
+        return new TlsSettings(port, files, clients, insecure, isOn(SettingKeys.PACE_HANDSHAKES));
     }
 
     /** Whoever has set it believes that there is TLS. */

@@ -122,6 +122,12 @@ public final class SettingKeys {
             CERTIFICATES,
             TlsSettings.NONE.clientCertificates(),
             "Whether clients show a certificate. One that is shown must be trusted.");
+    static final SettingKey PACE_HANDSHAKES = key(
+            "tls.paceHandshakes",
+            SWITCH,
+            TlsSettings.NONE.paceHandshakes(),
+            "Whether an address has to wait whose handshakes lead to no login. Switch it off behind a load balancer that"
+                    + " hides the addresses of clients and has limits of its own.");
     static final SettingKey USER_FROM_SUBJECT = auto(
             "tls.userFromSubject",
             TEXT,
@@ -349,8 +355,8 @@ public final class SettingKeys {
     }
 
     /** What would have no effect without tls.certificate. */
-    static final List<SettingKey> ONLY_WITH_CERTIFICATE =
-            List.of(TLS_PORT, TLS_KEY, TLS_KEY_PASSWORD, TLS_TRUST, CLIENT_CERTIFICATES, CLUSTER_MEMBERS);
+    static final List<SettingKey> ONLY_WITH_CERTIFICATE = List.of(
+            TLS_PORT, TLS_KEY, TLS_KEY_PASSWORD, TLS_TRUST, CLIENT_CERTIFICATES, PACE_HANDSHAKES, CLUSTER_MEMBERS);
 
     private static final List<SettingKey> ALL = Collections.unmodifiableList(TABLE);
 

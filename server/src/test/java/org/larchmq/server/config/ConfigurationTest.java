@@ -67,6 +67,7 @@ class ConfigurationTest {
         texts.put("tls.keyPasswordFile", "/password");
         texts.put("tls.trust", "/trust.pem");
         texts.put("tls.clientCertificates", "required");
+        texts.put("tls.paceHandshakes", "false");
         texts.put("tls.userFromSubject", "CN=${user}");
         texts.put("store.flush", "async");
         texts.put("store.flushInterval", "2001ms");
@@ -141,6 +142,7 @@ class ConfigurationTest {
         TlsSettings tls = settings.tls();
         assertThat(tls.port()).isEqualTo(1012);
         assertThat(tls.insecure()).isTrue();
+        assertThat(tls.paceHandshakes()).isFalse();
         assertThat(tls.clientCertificates()).isEqualTo(TlsSettings.ClientCertificates.REQUIRED);
         assertThat(List.of(
                         tls.files().certificate(),

@@ -13,7 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -152,7 +157,7 @@ class SecuredTlsTest {
                     })
                     .isInstanceOfAny(IOException.class, UncheckedIOException.class);
         }
-        assertThat(updates[0]).isGreaterThan(50);
+        assertThat(updates[0]).isEqualTo(4);
     }
 
     @Test
@@ -172,6 +177,18 @@ class SecuredTlsTest {
             for (Socket socket : halfOpen) socket.close();
         }
         alice().close();
+    }
+
+    @Test
+    void manyClientsOfOneAddressConnectAtOnce() throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(64);
+        try {
+            Callable<JMSContext> shop = () -> connect(showing(0) + "&connectTimeout=60000");
+            for (Future<JMSContext> connected : threads.invokeAll(Collections.nCopies(64, shop)))
+                connected.get().close();
+        } finally {
+            threads.shutdown();
+        }
     }
 
     @Test

@@ -1,0 +1,101 @@
+package org.larchmq.protocol.net;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Bounds the TLS handshakes of an address that do not lead to a login. A handshake costs the broker milliseconds, and a peer that
+ * repeats a recorded first message nothing. Each handshake takes one from the allowance of its address, and each login gives two,
+ * so clients behind one address that all connect at once double their pace with every round of logins. Safe from any thread.
+ */
+final class HandshakePace {
+    /** The time between two calls of {@link #tick}; an address earns one handshake in it. */
+    static final long TICK_MILLIS = 50;
+
+    /** The allowance of an address that has been quiet. */
+    static final int FREE = 16;
+
+    /** The allowance that logins can save up. */
+    static final int LARGEST_ALLOWANCE = 256;
+
+    /** The part of an address that counts: one subscriber of IPv6 has all addresses of a /64. */
+    private static final int PREFIX_BYTES = 8;
+
+    /** What has shown that a handshake was worth its time. */
+    enum Use {
+        /** A broker of a cluster has sent the client on, without knowing who it is. */
+        SENT_ON(1),
+        LOGGED_IN(2);
+
+        private final int earnedHandshakes;
+
+        Use(int earnedHandshakes) {
+            this.earnedHandshakes = earnedHandshakes;
+        }
+    }
+
+    /** Only addresses whose allowance is not {@link #FREE}. */
+    private final Map<ByteBuffer, Account> accounts = new HashMap<>();
+
+    private static final class Account {
+        /** The newest first: a client must not wait behind a flood that came from its address before it. */
+        final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+        int allowance = FREE;
+
+        void earn() {
+            if (waiting.isEmpty()) allowance = Math.min(LARGEST_ALLOWANCE, allowance + 1);
+            else waiting.pop().run();
+        }
+    }
+
+    /**
+     * Returns whether a handshake may begin now.
+     *
+     * @param later otherwise run when it may, on any thread; must neither wait nor throw
+     */
+    synchronized boolean mayBegin(InetAddress address, Runnable later) {
+        Account account = accountOf(address);
+        if (account.allowance == 0) {
+            account.waiting.push(later);
+            return false;
+        }
+        account.allowance--;
+        return true;
+    }
+
+    /** Forgets a handshake that waits, because its connection has ended. */
+    synchronized void withdraw(InetAddress address, Runnable later) {
+        Account account = accounts.get(prefixOf(address));
+        if (account != null) account.waiting.removeLastOccurrence(later); // the oldest end first, by their timeout
+    }
+
+    synchronized void used(InetAddress address, Use use) {
+        Account account = accountOf(address);
+        for (int i = 0; i < use.earnedHandshakes; i++) account.earn();
+    }
+
+    /** Moves every allowance one step towards {@link #FREE}. Returns the number of handshakes that still wait. */
+    synchronized int tick() {
+        int waiting = 0;
+        for (Account account : accounts.values()) {
+            if (account.allowance < FREE) account.earn();
+            else if (account.allowance > FREE) account.allowance--;
+            waiting += account.waiting.size();
+        }
+        accounts.values().removeIf(account -> account.allowance == FREE);
+        return waiting;
+    }
+
+    private Account accountOf(InetAddress address) {
+        return accounts.computeIfAbsent(prefixOf(address), absent -> new Account());
+    }
+
+    private static ByteBuffer prefixOf(InetAddress address) {
+        byte[] bytes = address.getAddress();
+        return ByteBuffer.wrap(bytes, 0, Math.min(PREFIX_BYTES, bytes.length));
+    }
+}
