@@ -450,7 +450,7 @@ class ConsoleIT {
                 AdminClient.of(RunningBroker.read(brokers.get(2).data).orElseThrow());
         Object ticket = follower.call("console", Map.of()).get("token");
         browser.open(follower.url() + "/#/login?ticket=" + ticket)
-                .sees("3 of 3 brokers", "Cluster test", "Clients connect to", "those of the leader")
+                .sees("3 of 3 brokers", "of the cluster test", "Clients connect to", "those of the leader")
                 .inspect("cluster");
         browser.go("settings?search=store").click("The leader").sees("Each broker has settings", "store.flush");
         brokers.get(1).process.kill();

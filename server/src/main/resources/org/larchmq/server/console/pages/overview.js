@@ -15,7 +15,7 @@ export function Overview() {
       h('p', {class: `banner ${checks[0].status}`}, h('strong', null, `${overview.summary}.`),
         checks.filter(check => check.remedy && check.name !== 'ready').map(check => ` ${check.detail}.`)),
       overview.phase === 'recovering' && h('progress', {max: 100, value: overview.recoveredPercent, 'aria-label': 'Recovery'}),
-      overview.cluster && section(`Cluster ${overview.cluster.name}`, brokers(overview.cluster)),
+      overview.cluster && section(`Brokers of the cluster ${overview.cluster.name}`, brokers(overview.cluster)),
       overview.backlog && h(Figures, overview),
       section('Checks', table([
         column('Check', check => sentence(check.name.replace('-', ' '))),
