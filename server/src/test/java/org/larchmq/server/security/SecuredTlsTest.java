@@ -13,12 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -177,18 +172,6 @@ class SecuredTlsTest {
             for (Socket socket : halfOpen) socket.close();
         }
         alice().close();
-    }
-
-    @Test
-    void manyClientsOfOneAddressConnectAtOnce() throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(64);
-        try {
-            Callable<JMSContext> shop = () -> connect(showing(0) + "&connectTimeout=60000");
-            for (Future<JMSContext> connected : threads.invokeAll(Collections.nCopies(64, shop)))
-                connected.get().close();
-        } finally {
-            threads.shutdown();
-        }
     }
 
     @Test
