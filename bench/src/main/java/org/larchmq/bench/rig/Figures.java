@@ -99,7 +99,7 @@ final class Figures {
         Map<String, Shown> after = isDamaged ? read(queues) : awaitEmpty(queues);
         requireNoNegative();
         if (queues.stream().anyMatch(queue -> isRecounted(before.get(queue), after.get(queue), found.get(queue)))) {
-            rig.say("figures: none negative; not compared with the drain, because the leader changed meanwhile");
+            rig.say("figures: none negative; NOT compared with the drain: counters fell short, as after an election");
             return;
         }
         for (String queue : queues) compare(queue, before.get(queue), after.get(queue), found.get(queue));

@@ -13,6 +13,7 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
@@ -48,13 +49,17 @@ class TlsGateTest {
         channel.finishAndReleaseAll();
     }
 
-    private void connect(ChannelHandler first) throws Exception {
+    private void open(ChannelHandler first) {
         channel = new EmbeddedChannel(first) {
             @Override
             protected SocketAddress remoteAddress0() {
                 return new InetSocketAddress(HERE, 1);
             }
         };
+    }
+
+    private void connect(ChannelHandler first) throws Exception {
+        open(first);
         SSLEngine client = SSLContext.getDefault().createSSLEngine();
         client.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
@@ -62,14 +67,33 @@ class TlsGateTest {
         channel.writeInbound(Unpooled.wrappedBuffer(hello.flip()));
     }
 
-    private void connectAfterAFlood() throws Exception {
+    private void useUpTheAllowance() {
         for (int i = 0; i < HandshakePace.FREE; i++) end.pace().mayBegin(HERE, () -> {});
+    }
+
+    private void connectAfterAFlood() throws Exception {
+        useUpTheAllowance();
         connect(new TlsGate(end));
         assertThat(TlsGate.keepsWaiting(channel.pipeline())).isTrue();
     }
 
     private static ByteBuf zeros(int bytes) {
         return Unpooled.wrappedBuffer(new byte[bytes]);
+    }
+
+    @Test
+    void aWaitingHandshakeBeginsInItsTurnAndItsLoginEarnsTwoMore() throws Exception {
+        useUpTheAllowance();
+        open(new TlsGate(end));
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {22, 3, 3, 1, 0})); // the head of a handshake record
+        assertThat(channel.pipeline().get(TlsGate.HANDLER)).isNull();
+
+        end.pace().tick();
+        channel.runPendingTasks();
+        assertThat(channel.pipeline().get(TlsGate.HANDLER)).isNotNull();
+
+        TlsGate.loggedIn(channel.pipeline());
+        assertThat(Stream.generate(() -> end.mayBegin(HERE, () -> {})).limit(3)).containsExactly(true, true, false);
     }
 
     @Test

@@ -24,11 +24,13 @@ final class DecoyKey {
         file = usersFile.resolveSibling(usersFile.getFileName() + ".key");
         try {
             key = ScramVerifier.parse(Files.readString(file).strip());
-        } catch (NoSuchFileException | IllegalArgumentException missingOrDamaged) {
+        } catch (NoSuchFileException missing) {
             key = ScramVerifier.ofNobody();
             needsWriting = true;
         } catch (IOException e) {
             giveUp(e); // a new key in its place would change all salts
+        } catch (IllegalArgumentException damaged) {
+            giveUp(new IOException("it holds no key")); // the cause might quote the secret
         }
     }
 
@@ -52,7 +54,7 @@ final class DecoyKey {
         key = null;
         LOG.warn(
                 "LMQ415 The file {} cannot be used, so a new password can show strangers which users exist: {}."
-                        + " Remedy: let the broker's user read it and write to its directory, and restart",
+                        + " Remedy: restore it, let the broker's user read it and write to its directory, and restart",
                 file,
                 why.toString());
     }

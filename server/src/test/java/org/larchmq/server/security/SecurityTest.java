@@ -3,6 +3,7 @@ package org.larchmq.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -82,6 +83,15 @@ class SecurityTest {
         try (Security restarted = security(true)) {
             assertThat(restarted.verifierOf("bob").text()).isEqualTo(decoy);
         }
+    }
+
+    @Test
+    void aDamagedKeyOfSaltsIsNotOverwritten() throws IOException {
+        Path key = Files.writeString(directory.resolve("users.yaml.key"), "damaged");
+        try (Security restarted = security(true)) {
+            assertThat(restarted.verifierOf("bob").matches("secret")).isFalse();
+        }
+        assertThat(key).hasContent("damaged");
     }
 
     @Test
