@@ -356,20 +356,23 @@ final class ConnectionHandler extends LastHandler {
         return shardSide;
     }
 
-    /** A client may send more before it is welcomed; it is read now. */
+    /** Ends the login. WELCOME precedes whatever the calling thread writes afterwards. Any thread. */
     void welcome(Frames.Welcome welcome) {
         ByteWriter out = new ByteWriter(256);
         welcome.encode(out);
-        write(out);
-        tasks.execute(() -> {
-            if (stage != Stage.LOGGING_IN) {
-                shardSide.endSessionSoon(); // it has ended while the broker got to know it
-                return;
-            }
-            maxFrameBytes = Protocol.MAX_FRAME_BYTES;
-            stage = Stage.OPEN;
-            readOn();
-        });
+        tasks.runOnLoop(() -> open(out));
+    }
+
+    /** The stage changes before the client is told, because the client may answer before the loop's next task. */
+    private void open(ByteWriter welcome) {
+        if (stage != Stage.LOGGING_IN) {
+            shardSide.endSessionSoon(); // it has ended while the broker got to know it
+            return;
+        }
+        maxFrameBytes = Protocol.MAX_FRAME_BYTES;
+        stage = Stage.OPEN;
+        write(welcome);
+        tasks.execute(this::readOn); // what the client has sent behind HELLO
     }
 
     private ChannelFuture write(ByteWriter out) {
@@ -414,8 +417,7 @@ final class ConnectionHandler extends LastHandler {
                 fatal(ErrorCode.NOT_LEADER, to instanceof Serving.Nobody nobody ? nobody.why() : "come again");
             }
         };
-        if (context.executor().inEventLoop()) tasks.run(step); // before anything else of the client is read
-        else tasks.execute(step);
+        tasks.runOnLoop(step); // before anything else of the client is read
     }
 
     private void end(ByteWriter lastWords) {

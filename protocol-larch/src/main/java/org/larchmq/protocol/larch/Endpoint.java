@@ -228,8 +228,7 @@ public final class Endpoint implements AutoCloseable {
 
     /** Runs at once on the shard's loop, otherwise there as soon as possible, in order. */
     void onShard(Runnable task) {
-        if (shardLoop.inEventLoop()) tasks.run(task);
-        else tasks.execute(task);
+        tasks.runOnLoop(task);
     }
 
     /** Runs on the shard's loop, after what waits there already. */

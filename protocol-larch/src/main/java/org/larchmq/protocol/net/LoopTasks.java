@@ -34,6 +34,12 @@ public final class LoopTasks {
         loop.execute(() -> run(task));
     }
 
+    /** Runs a task at once when called on the loop, otherwise as {@link #execute} does. Any thread. */
+    public void runOnLoop(Runnable task) {
+        if (loop.inEventLoop()) run(task);
+        else execute(task);
+    }
+
     /** Runs a task on the loop when the delay is over. Any thread. */
     public ScheduledFuture<?> executeLater(Runnable task, long delayMillis) {
         return loop.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);

@@ -1,0 +1,94 @@
+package org.larchmq.protocol.larch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.store.io.SimulatedClock;
+import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.wire.ClientSecret;
+import org.larchmq.wire.ClusterView;
+import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Frames;
+import org.larchmq.wire.PingFrames;
+import org.larchmq.wire.Protocol;
+
+class ConnectionHandlerTest {
+    private final DefaultEventLoop shardLoop = new DefaultEventLoop();
+    private final List<Written> written = new ArrayList<>();
+    private final List<RuntimeException> failures = new ArrayList<>();
+
+    private record Written(FrameType type, boolean whileLoggingIn) {}
+
+    @AfterEach
+    void stop() {
+        shardLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        assertThat(failures).isEmpty();
+    }
+
+    /** A client answers at once, and a connection that is logging in refuses a large frame. */
+    @Test
+    void theLoginHasEndedWhenWelcomeIsWritten() throws Exception {
+        shardLoop.submit(() -> receive(hello())).get();
+        assertThat(written).containsExactly(new Written(FrameType.WELCOME, false));
+    }
+
+    @Test
+    void aFrameBehindHelloIsAnsweredAfterWelcome() throws Exception {
+        ByteWriter frames = hello();
+        PingFrames.encodePing(1, frames);
+        shardLoop.submit(() -> receive(frames)).get();
+        assertThat(written).extracting(Written::type).containsExactly(FrameType.WELCOME, FrameType.PONG);
+    }
+
+    private static ByteWriter hello() {
+        ByteWriter out = new ByteWriter(256);
+        new Frames.Hello(Protocol.VERSION, Protocol.VERSION, "", "", "", "test", 0, 0, ClientSecret.random())
+                .encode(out);
+        return out;
+    }
+
+    private void receive(ByteWriter frames) {
+        SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+        var about = new Endpoint.About("broker", "test");
+        var endpoint = new Endpoint(SimulatedBroker.SETTINGS, List.of(), shardLoop, about, 1 << 20, failures::add);
+        endpoint.serve(new Serving.Here(broker.shard.door(), new UUID(0, 1), ClusterView.ALONE));
+        ConnectionHandler connection = new ConnectionHandler(endpoint);
+        EmbeddedChannel channel = new EmbeddedChannel(recording(connection), connection) {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+            }
+        };
+        channel.writeInbound(Unpooled.wrappedBuffer(frames.toByteArray()));
+        broker.run();
+        channel.finishAndReleaseAll();
+    }
+
+    private ChannelOutboundHandlerAdapter recording(ConnectionHandler connection) {
+        return new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object frame, ChannelPromise promise) {
+                FrameType type = FrameType.of(((ByteBuf) frame).getByte(Integer.BYTES));
+                written.add(new Written(type, connection.isLoggingIn()));
+                context.write(frame, promise);
+            }
+        };
+    }
+}
