@@ -245,6 +245,21 @@ class ClosingTest {
         broker.expect(FrameType.CREATE_CONSUMER);
     }
 
+    @Test
+    void lateWordOfALossLeavesARestoredSessionAlone() throws Exception {
+        LarchSession session = (LarchSession) open(broker.failoverUri(""), Session.AUTO_ACKNOWLEDGE);
+        MessageConsumer consumer = consumer(session);
+        broker.expect(FrameType.CREDIT);
+        broker.dropConnection();
+        broker.expect(FrameType.CREDIT);
+        connection.createSession(); // waits until the connection is restored
+
+        session.core().detach(); // as a thread does that noticed the loss and was held up
+        broker.deliver(1, 1, 1, Encoded.text("a"));
+
+        assertThat(consumer.receive(10_000)).isNotNull();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"connection", "session", "consumer"})
     void aSecondCloseReturnsWhenTheFirstHasFinished_6_1_8(String what) throws Exception {
