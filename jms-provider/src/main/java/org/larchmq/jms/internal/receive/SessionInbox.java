@@ -303,6 +303,16 @@ public final class SessionInbox implements UnitOfWork {
         }
     }
 
+    /** Calls {@link #detach} if the transport has ended. Word of a loss may come after the session was restored. */
+    public void detachIfLost() {
+        lock.lock();
+        try {
+            if (binding.transport().end() != null) detach();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Continues on another transport, on which the consumers are about to be made again. */
     public void attach(Transport to) {
         lock.lock();

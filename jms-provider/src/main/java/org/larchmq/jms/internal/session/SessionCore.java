@@ -283,9 +283,9 @@ final class SessionCore implements BranchSession {
         LOG.warn("LMQ616 A message listener has not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
     }
 
-    /** Makes everything under way void, because the transport is lost and the connection will be restored. */
+    /** Makes everything under way void if the session's transport is lost; the connection will be restored. */
     void detach() {
-        parts.inbox().detach();
+        parts.inbox().detachIfLost();
     }
 
     /**
