@@ -217,8 +217,12 @@ final class FakeBroker implements AutoCloseable {
                 FrameType type = FrameType.of(bytes[0]);
                 Frame frame = new Frame(
                         type, ByteBuffer.wrap(bytes, 1, bytes.length - 1).slice());
+                // decided first: a test that has seen the frame may change the rules for the next ones
+                Consumer<ByteWriter> answer = answerTo(frame);
+                boolean isLost = type == FrameType.HELLO && lostAtBirth.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
                 frames.add(frame);
-                answer(frame);
+                if (answer != null) send(from, answer);
+                if (isLost) from.close();
                 if (type == lastRead) return;
             }
         } catch (IOException e) {
@@ -226,61 +230,84 @@ final class FakeBroker implements AutoCloseable {
         }
     }
 
-    private void answer(Frame frame) {
-        if (frame.type() == FrameType.HELLO && leader != null) {
-            send(leader::encode);
-        } else if (frame.type() == FrameType.HELLO && noLeader != null) {
-            fatal(ErrorCode.NOT_LEADER, noLeader);
-        } else if (frame.type() == FrameType.HELLO && welcomes) {
-            send(out -> new Frames.Welcome(
-                            protocolVersion,
-                            "fake",
-                            "0",
-                            STORE,
-                            maxMessageBytes,
-                            sendWindowBytes,
-                            heartbeatMillis,
-                            0,
-                            compressions,
-                            System.currentTimeMillis(),
-                            cluster)
-                    .encode(out));
-            if (lostAtBirth.getAndUpdate(left -> Math.max(0, left - 1)) > 0) dropQuietly();
-        } else if (confirmsSends && (frame.type() == FrameType.SEND || frame.type() == FrameType.RESEND)) {
+    /** Returns null when the frame is left unanswered. */
+    private Consumer<ByteWriter> answerTo(Frame frame) {
+        if (frame.type() == FrameType.HELLO) return answerToHello();
+        if (confirmsSends && (frame.type() == FrameType.SEND || frame.type() == FrameType.RESEND)) {
             ByteReader body = frame.body();
             long first = body.getLong();
             body.getLong();
-            confirm(first, body.getInt());
-        } else if (answered.contains(frame.type())) {
-            reply(frame, ErrorCode.OK, "");
+            return receipt(first, body.getInt());
         }
+        return answered.contains(frame.type()) ? replyTo(frame, ErrorCode.OK, "") : null;
     }
 
-    // What the test does.
+    private Consumer<ByteWriter> answerToHello() {
+        RedirectFrame elsewhere = leader;
+        if (elsewhere != null) return elsewhere::encode;
+        if (noLeader != null) return lastWords(ErrorCode.NOT_LEADER, noLeader);
+        if (!welcomes) return null;
+        Frames.Welcome welcome = new Frames.Welcome(
+                protocolVersion,
+                "fake",
+                "0",
+                STORE,
+                maxMessageBytes,
+                sendWindowBytes,
+                heartbeatMillis,
+                0,
+                compressions,
+                System.currentTimeMillis(),
+                cluster);
+        return out -> welcome.encode(out);
+    }
 
-    void send(Consumer<ByteWriter> encoder) {
+    private static Consumer<ByteWriter> replyTo(Frame request, ErrorCode code, String text) {
+        int id = request.body().getInt();
+        return out -> new Frames.Reply(id, code, text, 77, "name-" + id).encode(out);
+    }
+
+    private static Consumer<ByteWriter> receipt(long firstSequence, int messages) {
+        return out -> {
+            int mark = FrameType.RECEIPT.begin(out);
+            out.putShort(1).putLong(firstSequence).putInt(messages);
+            FrameType.end(out, mark);
+        };
+    }
+
+    private static Consumer<ByteWriter> lastWords(ErrorCode code, String text) {
+        return out -> {
+            int mark = FrameType.FATAL.begin(out);
+            out.putShort(code.number()).putString(text);
+            FrameType.end(out, mark);
+        };
+    }
+
+    private void send(Socket to, Consumer<ByteWriter> encoder) {
         ByteWriter out = new ByteWriter(256);
         encoder.accept(out);
         try {
             synchronized (this) {
-                socket.getOutputStream().write(out.array(), 0, out.size());
+                to.getOutputStream().write(out.array(), 0, out.size());
             }
         } catch (IOException e) {
             // the client has gone
         }
     }
 
+    // What the test does.
+
+    /** Sends on the newest connection. */
+    void send(Consumer<ByteWriter> encoder) {
+        send(socket, encoder);
+    }
+
     void reply(Frame request, ErrorCode code, String text) {
-        int id = request.body().getInt();
-        send(out -> new Frames.Reply(id, code, text, 77, "name-" + id).encode(out));
+        send(replyTo(request, code, text));
     }
 
     void confirm(long firstSequence, int messages) {
-        send(out -> {
-            int mark = FrameType.RECEIPT.begin(out);
-            out.putShort(1).putLong(firstSequence).putInt(messages);
-            FrameType.end(out, mark);
-        });
+        send(receipt(firstSequence, messages));
     }
 
     void refuse(long sequence, ErrorCode code, String text) {
@@ -292,11 +319,7 @@ final class FakeBroker implements AutoCloseable {
     }
 
     void fatal(ErrorCode code, String text) {
-        send(out -> {
-            int mark = FrameType.FATAL.begin(out);
-            out.putShort(code.number()).putString(text);
-            FrameType.end(out, mark);
-        });
+        send(lastWords(code, text));
     }
 
     /** Sends the messages to a consumer in one frame. */
@@ -312,14 +335,6 @@ final class FakeBroker implements AutoCloseable {
             }
             FrameType.end(out, mark);
         });
-    }
-
-    private void dropQuietly() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     void dropConnection() throws IOException {
