@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +18,11 @@ import java.util.concurrent.TimeUnit;
 final class CutWire implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+
+    /** Sockets that were open when the wire stopped losing: nothing passes them until they are cut. */
+    private final Set<Socket> dead = ConcurrentHashMap.newKeySet();
+
+    private final CountDownLatch requestLost = new CountDownLatch(1);
     private volatile int brokerPort;
     private volatile boolean losesRequests;
     private volatile boolean losesAnswers;
@@ -49,6 +55,11 @@ final class CutWire implements AutoCloseable {
         losesRequests = true;
     }
 
+    /** Waits until something that a client said has been lost. */
+    void awaitLostRequest() throws InterruptedException {
+        if (!requestLost.await(30, TimeUnit.SECONDS)) throw new AssertionError("no request was lost");
+    }
+
     /** From now on the byte so far before this text arrives as 127, wherever clients say it. */
     void spoil(String text, int before) {
         spoiledBefore = before;
@@ -74,8 +85,9 @@ final class CutWire implements AutoCloseable {
         if (!refused.await(30, TimeUnit.SECONDS)) throw new AssertionError("nobody was refused");
     }
 
-    /** New connections are taken, and lose nothing. */
+    /** New connections are taken, and lose nothing. Open ones that were losing pass nothing any more. */
     void heal() {
+        if (losesRequests || losesAnswers) dead.addAll(sockets);
         losesRequests = false;
         losesAnswers = false;
         refuses = false;
@@ -83,8 +95,9 @@ final class CutWire implements AutoCloseable {
 
     /** Every connection is lost. */
     void cut() throws IOException {
-        for (Socket socket : sockets) socket.close();
-        sockets.clear();
+        List<Socket> open = List.copyOf(sockets); // a client may connect again before the last one is closed
+        open.forEach(sockets::remove);
+        for (Socket socket : open) socket.close();
     }
 
     private void accept() {
@@ -125,7 +138,10 @@ final class CutWire implements AutoCloseable {
                 OutputStream out = to.getOutputStream()) {
             int count;
             while ((count = in.read(bytes)) >= 0) {
-                if (requests ? losesRequests : losesAnswers) continue;
+                if ((requests ? losesRequests : losesAnswers) || dead.contains(from)) {
+                    if (requests) requestLost.countDown();
+                    continue;
+                }
                 if (requests) spoil(bytes, count);
                 out.write(bytes, 0, count);
             }

@@ -122,7 +122,9 @@ class FailoverTest {
     private static List<String> drain(MessageConsumer consumer) throws JMSException {
         List<String> texts = new ArrayList<>();
         Message message;
-        while ((message = consumer.receive(500)) != null) texts.add(text(message));
+        while ((message = consumer.receive(500)) != null || (message = consumer.receiveNoWait()) != null) {
+            texts.add(text(message)); // receiveNoWait asks the broker, however slow that is
+        }
         return texts;
     }
 
@@ -279,6 +281,7 @@ class FailoverTest {
         producer.send(session.createTextMessage("lost"));
         wire.loseRequests();
         var committing = async(session::commit);
+        wire.awaitLostRequest();
         MessageConsumer consumer = directConsumer(queue);
         assertThat(consumer.receive(300)).isNull();
         wire.heal();
