@@ -63,10 +63,15 @@ class DeliveryDelayTest {
 
     /** Receives a message and checks when it came. */
     private static Message receiveInTime(MessageConsumer consumer) throws JMSException {
-        Message message = consumer.receive(20_000);
+        return inTime(consumer.receive(20_000), 0);
+    }
+
+    /** @param readyMillis since when the consumer is there; the time before is not the broker's delay */
+    private static Message inTime(Message message, long readyMillis) throws JMSException {
         long now = System.currentTimeMillis();
         assertThat(message).isNotNull();
-        assertThat(now - message.getJMSDeliveryTime()).isBetween(0L, MOST_LATE_MILLIS);
+        long due = message.getJMSDeliveryTime();
+        assertThat(now).isBetween(due, Math.max(due, readyMillis) + MOST_LATE_MILLIS);
         return message;
     }
 
@@ -84,8 +89,8 @@ class DeliveryDelayTest {
             long after = System.currentTimeMillis();
             assertThat(sent.getJMSDeliveryTime()).isBetween(before + 700, after + 700);
             assertThat(sent.getJMSExpiration()).isBetween(before + 60_000, after + 60_000);
-            assertThat(consumer.receiveNoWait()).isNull();
-            Message received = receiveInTime(consumer);
+            Message atOnce = consumer.receiveNoWait(); // null unless the send has taken as long as the delay
+            Message received = inTime(atOnce == null ? consumer.receive(20_000) : atOnce, after);
             assertThat(received.getJMSDeliveryTime()).isEqualTo(sent.getJMSDeliveryTime());
             assertThat(received.getJMSExpiration()).isEqualTo(sent.getJMSExpiration());
             assertThat(received.getJMSRedelivered()).isFalse();
@@ -147,9 +152,10 @@ class DeliveryDelayTest {
         }
         restart();
         MessageConsumer consumer = session.createConsumer(queue);
+        long ready = System.currentTimeMillis();
         long last = 0;
         for (int i = 0; i < 100; i++) {
-            Message received = receiveInTime(consumer);
+            Message received = inTime(consumer.receive(20_000), ready);
             assertThat(((TextMessage) received).getText()).isEqualTo("near");
             assertThat(received.getJMSDeliveryTime()).isGreaterThanOrEqualTo(last);
             last = received.getJMSDeliveryTime();

@@ -490,7 +490,10 @@ class DistributedTransactionTest {
 
     @Test
     void aBranchIsRolledBackWhenItsConnectionIsLostBeforeItIsPrepared() throws Exception {
-        XASession session = connect().createXASession();
+        XAConnection connection = connect();
+        CompletableFuture<JMSException> lost = new CompletableFuture<>();
+        connection.setExceptionListener(lost::complete);
+        XASession session = connection.createXASession();
         XAResource resource = session.getXAResource();
         Xid ended = newXid();
         resource.start(ended, XAResource.TMNOFLAGS);
@@ -499,6 +502,7 @@ class DistributedTransactionTest {
         Xid atWork = newXid();
         resource.start(atWork, XAResource.TMNOFLAGS);
         restartBroker();
+        lost.get(20, TimeUnit.SECONDS); // end() does not wait for the broker, so the client must know already
         fails(XAException.XAER_RMFAIL, () -> resource.end(atWork, XAResource.TMSUCCESS));
         resource.rollback(atWork);
         fails(XAException.XA_RBCOMMFAIL, () -> resource.prepare(ended));

@@ -141,7 +141,8 @@ class ClosingTest {
         for (int i = 0; i < 9; i++) consumer(connection.createSession());
         connection.close();
 
-        assertThat(broker.count(FrameType.CLOSE_CONSUMER)).isEqualTo(1);
+        broker.expect(FrameType.CLOSE_CONSUMER);
+        assertThat(broker.count(FrameType.CLOSE_CONSUMER)).isZero();
         awaitNoThreads();
     }
 

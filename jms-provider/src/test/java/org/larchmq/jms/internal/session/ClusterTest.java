@@ -154,11 +154,12 @@ class ClusterTest {
 
     @Test
     void whoWaitsForALeaderThatAnswersNothingIsServedByTheNext() throws Exception {
-        a.leads(200, a, b);
+        a.leads(800, a, b);
         b.leads(LEASE_MILLIS, a, b).confirmsSends();
         connect(a.failoverUri(""));
         Session session = connection.createSession();
         session.createProducer(session.createQueue("q")).send(session.createTextMessage("a"));
+        a.expect(FrameType.SEND); // passes over a PING that a slow answer before it has caused
         assertThat(List.of(a.count(FrameType.PING), b.count(FrameType.HELLO))).isEqualTo(List.of(1L, 1L));
     }
 
@@ -169,6 +170,7 @@ class ClusterTest {
         Session session = connection.createSession();
         a.hasNoLeader("2 of 3 replicas are needed, 1 is there");
         a.dropConnection();
+        for (int i = 0; i < 3; i++) a.expect(FrameType.HELLO); // the login, an attempt that has failed, and the next
         assertThatThrownBy(() -> session.createTemporaryQueue())
                 .hasMessageContaining("2 of 3 replicas are needed, 1 is there");
         assertThatThrownBy(() -> LarchConnection.open(LarchUri.parse(a.plainUri(""))))

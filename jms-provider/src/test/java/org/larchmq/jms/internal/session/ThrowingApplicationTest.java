@@ -14,6 +14,7 @@ import jakarta.jms.Session;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +37,7 @@ class ThrowingApplicationTest {
     private Connection connection;
     private final BlockingQueue<String> handed = new LinkedBlockingQueue<>();
     private final BlockingQueue<JMSException> told = new LinkedBlockingQueue<>();
+    private final AtomicBoolean hasThrown = new AtomicBoolean();
 
     @BeforeEach
     void start() throws Exception {
@@ -83,7 +85,7 @@ class ThrowingApplicationTest {
     private MessageListener throwsAtFirst(Throwable what) {
         return message -> {
             handed.add(text(message));
-            if (handed.size() == 1) throw ThrowingApplicationTest.<RuntimeException>sneak(what);
+            if (!hasThrown.getAndSet(true)) throw ThrowingApplicationTest.<RuntimeException>sneak(what);
         };
     }
 

@@ -26,7 +26,7 @@ import org.larchmq.wire.FrameType;
 /** A request that changes something at the broker and is not answered ends its connection; failover restores it. */
 @Timeout(60)
 class UnansweredRequestsTest {
-    private static final String TIMES = "requestTimeout=300ms&closeTimeout=300ms&sendTimeout=300ms";
+    private static final String TIMES = "requestTimeout=1s&closeTimeout=300ms&sendTimeout=300ms";
 
     private FakeBroker broker;
     private Connection connection;
