@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -388,6 +389,9 @@ class EndpointTest {
         RawClient[] in = new RawClient[4];
         for (int i = 0; i < 3; i++) in[i] = RawClient.loggedIn(broker.port());
         in[3] = new RawClient(broker.port());
+        // the next connection goes to the other event loop, which could count it first
+        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (broker.endpoint().connections() < in.length && System.nanoTime() - limit < 0) Thread.yield();
         try (RawClient surplus = new RawClient(broker.port())) {
             assertThat(surplus.read().fatal()).contains("network.maxConnections");
             in[3].hello("", "", "");

@@ -29,14 +29,20 @@ class HostilePeerTest {
     Path directory;
 
     private final CompletableFuture<Boolean> lateAnswer = new CompletableFuture<>();
+    private final CompletableFuture<Void> lateIsChecked = new CompletableFuture<>();
     private Broker broker;
 
     @BeforeEach
     void start() throws Exception {
         broker = Broker.start(BrokerSettings.defaults(directory)
                 .with(new BrokerSettings.Network("127.0.0.1", 0, 2, 400, 10_000, 0, 1 << 20, 0, LoopTuning.DEFAULT))
-                .with((user, password) ->
-                        user.equals("late") ? lateAnswer : CompletableFuture.completedFuture(user.isEmpty())));
+                .with((user, password) -> check(user)));
+    }
+
+    private CompletableFuture<Boolean> check(String user) {
+        if (!user.equals("late")) return CompletableFuture.completedFuture(user.isEmpty());
+        lateIsChecked.complete(null);
+        return lateAnswer;
     }
 
     @AfterEach
@@ -100,6 +106,7 @@ class HostilePeerTest {
     void aClientThatHasGoneDoesNotWaitForItsPasswordToBeChecked() throws Exception {
         RawClient guessing = new RawClient(broker.port());
         guessing.hello("", "late", "x");
+        lateIsChecked.get(20, TimeUnit.SECONDS); // a client that leaves earlier is not checked at all
         awaitConnections(1);
         guessing.bytes(new byte[10_000]); // more would be refused
         guessing.close();
