@@ -203,8 +203,7 @@ class InboundTest {
         spec.setDestinationType("jakarta.jms.Topic");
         spec.setSubscriptionDurability("Durable");
         spec.setSubscriptionName("reader");
-        adapter.endpointActivation(servers.get(0), spec);
-        sendNewsUntilHeard();
+        activateAndHearNews(servers.get(0), spec);
         adapter.endpointActivation(servers.get(1), spec);
         adapter.endpointDeactivation(servers.get(0), spec);
         processed.clear();
@@ -225,8 +224,7 @@ class InboundTest {
         spec.setClientId("server-1");
         spec.setMaxSession(1);
         TestBeans beans = new TestBeans(true, this::process);
-        adapter.endpointActivation(beans, spec);
-        sendNewsUntilHeard();
+        activateAndHearNews(beans, spec);
         adapter.endpointDeactivation(beans, spec);
         processed.clear();
         publish("missed");
@@ -246,10 +244,22 @@ class InboundTest {
         }
     }
 
-    /** The subscription exists from some moment after the activation on. */
-    private void sendNewsUntilHeard() throws InterruptedException {
-        do publish("first");
-        while (processed.poll(100, TimeUnit.MILLISECONDS) == null);
+    /** The subscription exists from some moment after the activation on, which the log tells. */
+    private void activateAndHearNews(MessageEndpointFactory beans, LarchActivationSpec spec) throws Exception {
+        CountDownLatch listens = new CountDownLatch(1);
+        Logger log = Logger.getLogger(EndpointActivation.class.getName());
+        log.setFilter(line -> {
+            if (line.getMessage().contains(" listens to ")) listens.countDown();
+            return true;
+        });
+        try {
+            adapter.endpointActivation(beans, spec);
+            assertThat(listens.await(SECONDS, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            log.setFilter(null);
+        }
+        publish("first");
+        assertThat(take(1)).containsExactly("first");
     }
 
     @Test
@@ -286,6 +296,7 @@ class InboundTest {
                 queue("in"));
         send("in", 1);
         assertThat(take(1)).containsExactly("m0 1");
+        server.awaitIdle(); // a session that still runs takes the next message without asking for a thread
         server.refuse(2);
         send("in", 1);
         assertThat(take(1)).containsExactly("m0 1");

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class TestServer implements BootstrapContext, WorkManager, AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger refusals = new AtomicInteger();
+    private int unfinishedWorks; // guarded by this
 
     /** @param store where the transaction manager writes its log */
     static void configureTransactions(Path store) throws CoreEnvironmentBeanException {
@@ -57,15 +58,31 @@ final class TestServer implements BootstrapContext, WorkManager, AutoCloseable {
         return refusals.get() <= 0;
     }
 
+    /** Waits until every work has ended. */
+    synchronized void awaitIdle() throws InterruptedException {
+        while (unfinishedWorks > 0) wait();
+    }
+
+    private synchronized void countWorks(int more) {
+        unfinishedWorks += more;
+        notifyAll();
+    }
+
     @Override
     public void scheduleWork(Work work) throws WorkException {
         if (refusals.getAndDecrement() > 0) throw new WorkRejectedException("all threads are busy");
+        countWorks(1);
         try {
             threads.execute(() -> {
-                work.run();
-                work.release(); // as WildFly does
+                try {
+                    work.run();
+                    work.release(); // as WildFly does
+                } finally {
+                    countWorks(-1);
+                }
             });
         } catch (RejectedExecutionException e) {
+            countWorks(-1);
             throw new WorkRejectedException(e);
         }
     }
