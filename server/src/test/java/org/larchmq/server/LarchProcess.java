@@ -115,9 +115,8 @@ public final class LarchProcess implements AutoCloseable {
     public void awaitError(String text) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!errors().contains(text)) {
-            if (System.nanoTime() > deadline || process.waitFor(20, TimeUnit.MILLISECONDS)) {
-                throw new AssertionError("did not say '" + text + "'" + errors());
-            }
+            boolean isOver = System.nanoTime() > deadline || process.waitFor(20, TimeUnit.MILLISECONDS);
+            if (isOver && !errors().contains(text)) throw new AssertionError("did not say '" + text + "'" + errors());
         }
     }
 

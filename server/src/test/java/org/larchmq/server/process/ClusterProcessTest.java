@@ -46,7 +46,7 @@ class ClusterProcessTest {
             sender.await(100);
             sender.stopped = true;
             sending.join();
-            assertThat(received(brokers.factory())).containsAll(sender.confirmed);
+            assertThat(received(brokers.factory(), sender.count.get())).containsAll(sender.confirmed);
         }
     }
 
@@ -88,11 +88,13 @@ class ClusterProcessTest {
         }
     }
 
-    private static TreeSet<Integer> received(ConnectionFactory factory) throws JMSException {
+    private static TreeSet<Integer> received(ConnectionFactory factory, int expected) throws JMSException {
         TreeSet<Integer> received = new TreeSet<>();
         try (JMSContext context = factory.createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
-            for (Message message = consumer.receive(20_000); message != null; message = consumer.receive(2_000)) {
+            while (received.size() < expected) {
+                Message message = consumer.receive(20_000);
+                if (message == null) break;
                 received.add(Integer.valueOf(message.getBody(String.class)));
             }
         }

@@ -2,6 +2,7 @@ package org.larchmq.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -38,7 +39,11 @@ class MissingJarTest {
             broker.awaitReady();
             RunningBroker here = RunningBroker.read(directory.resolve("data")).orElseThrow();
             int port = URI.create(here.adminUrl()).getPort();
-            new Socket("127.0.0.1", port).close(); // the first caller has HTTP loaded
+            try {
+                new Socket("127.0.0.1", port).close(); // the first caller has HTTP loaded
+            } catch (ConnectException e) {
+                // after a slow start the broker has tried without a caller, and closed the port
+            }
             broker.awaitError("LMQ414");
             assertThat(broker.errors())
                     .contains("the class org.eclipse.jetty.", "lib/", "Remedy: ")

@@ -60,6 +60,7 @@ public final class TestBrokers implements AutoCloseable {
         command.addAll(List.of(arguments));
         broker.process = LarchProcess.main(directory, command.toArray(new String[0]));
         broker.port = broker.process.awaitReady();
+        broker.process.awaitError("Other brokers join with --seed"); // the log has a thread of its own
         Matcher seed = SEED.matcher(broker.process.errors());
         assertThat(seed.find()).as(broker.process.errors()).isTrue();
         broker.seed = seed.group(1);
