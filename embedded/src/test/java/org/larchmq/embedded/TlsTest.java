@@ -106,7 +106,7 @@ class TlsTest {
         refuses(uri("").replace("localhost", "127.0.0.1"), "not valid for '127.0.0.1'", "by a name that");
         refuses("tcp://" + where, "this port speaks TLS", "tls://");
         refuses(
-                uri("").replace("" + broker.tlsPort(), "" + broker.port()),
+                uri("").replace(":" + broker.tlsPort(), ":" + broker.port()),
                 "this port speaks no TLS",
                 "network.tlsPort",
                 "tcp://");
