@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.larchmq.bench.hostile.ClusterQuestion;
 import org.larchmq.bench.support.Jndi;
 
 /**
@@ -23,6 +25,7 @@ final class Figures {
     private static final int PAUSE_MILLIS = 100;
     private static final Duration REST_LIMIT = Duration.ofSeconds(5);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+    private static final Pattern EPOCH = Pattern.compile("\tepoch=(\\d+)\t");
     /** A name with an escape in it does not match; the pages after such a name are not read. */
     private static final Pattern NEXT_PAGE = Pattern.compile("\"next\":\"([^\"\\\\]+)\"");
 
@@ -30,6 +33,7 @@ final class Figures {
     private final BrokerProcess.Spec broker;
     private final boolean isDamaged;
     private AdminApi api; // made at the first question
+    private long epochBeforeDrain;
 
     /**
      * The figures of one destination. All but the first count from when the broker began to serve.
@@ -82,6 +86,7 @@ final class Figures {
     /** Reads until two readings agree: a message that waits for its flush has come in, but is not unsettled yet. */
     Map<String, Shown> beforeDrain(List<String> queues) throws InterruptedException {
         if (this == NONE) return Map.of();
+        epochBeforeDrain = epoch();
         Map<String, Shown> shown = read(queues);
         long untilNanos = System.nanoTime() + REST_LIMIT.toNanos();
         while (true) {
@@ -98,8 +103,9 @@ final class Figures {
         List<String> queues = List.copyOf(before.keySet());
         Map<String, Shown> after = isDamaged ? read(queues) : awaitEmpty(queues);
         requireNoNegative();
-        if (queues.stream().anyMatch(queue -> isRecounted(before.get(queue), after.get(queue), found.get(queue)))) {
-            rig.say("figures: none negative; NOT compared with the drain: counters fell short, as after an election");
+        long epoch = epoch();
+        if (epoch != epochBeforeDrain) { // a new leader counts from 0
+            rig.say("figures: none negative; NOT compared: an election from epoch %d to %d", epochBeforeDrain, epoch);
             return;
         }
         for (String queue : queues) compare(queue, before.get(queue), after.get(queue), found.get(queue));
@@ -129,13 +135,30 @@ final class Figures {
         rig.say("figures: none negative in the overview and the list of destinations");
     }
 
-    /** A new leader counts from 0. */
-    private boolean isRecounted(Shown before, Shown after, long found) {
-        if (broker.options().stream().noneMatch(option -> option.startsWith("cluster.name="))) return false;
-        return after.out() - before.out() < found || after.in() < before.in() || after.removed() < before.removed();
+    /** Asks the broker for the number of its cluster's last election; 0 when it stands alone. */
+    private long epoch() throws InterruptedException {
+        Optional<Integer> port = setting("cluster.port=").map(Integer::valueOf);
+        if (port.isEmpty()) return 0;
+        String host = setting("network.host=").orElse("127.0.0.1");
+        long untilNanos = System.nanoTime() + ANSWER_LIMIT.toNanos();
+        while (System.nanoTime() < untilNanos) {
+            Matcher epoch = EPOCH.matcher(ClusterQuestion.ask(host, port.get(), "status"));
+            if (epoch.find()) return Long.parseLong(epoch.group(1));
+            Thread.sleep(PAUSE_MILLIS);
+        }
+        throw new RigException("the broker at " + host + ":" + port.get() + " does not say its epoch");
+    }
+
+    private Optional<String> setting(String prefix) {
+        return broker.options().stream()
+                .filter(option -> option.startsWith(prefix))
+                .map(option -> option.substring(prefix.length()))
+                .findFirst();
     }
 
     private void compare(String queue, Shown before, Shown after, long found) {
+        long out = after.out() - before.out();
+        if (out < found) rig.failed("%s: the figures say %d deliveries, the drain had %d", queue, out, found);
         long expected = before.takenUntil(after);
         if (found == expected || isDamaged && found < expected) return;
         rig.failed(
