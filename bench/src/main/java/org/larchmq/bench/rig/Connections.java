@@ -49,6 +49,9 @@ final class Connections extends Rig {
         ConnectionFactory factory =
                 Jndi.connectionFactory(jndiFactory, broker(work).url(), "ConnectionFactory");
         besideIdleOnes(factory);
+        List<String> queues = new ArrayList<>();
+        for (int i = 0; i < active; i++) queues.add("queue:active-" + i);
+        figures(broker.spec()).afterConsumers(queues);
         checkAndStop(broker);
         BrokerProcess limited = startBroker(broker(work.resolve("data"), "network.maxConnections=" + limit));
         pastTheLimit(factory);

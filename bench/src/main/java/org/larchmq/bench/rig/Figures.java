@@ -128,6 +128,13 @@ final class Figures {
         rig.say("figures of %s: %,d left for its durable subscription", topic, left);
     }
 
+    /** Call when the rig's own consumers have emptied the queues and have closed. */
+    void afterConsumers(List<String> queues) throws InterruptedException {
+        if (this == NONE || queues.isEmpty()) return;
+        long left = sum(awaitEmpty(queues)).unsettled();
+        rig.say("figures of %d queues that consumers have emptied: %,d left", queues.size(), left);
+    }
+
     /** For a rig that does not end with a {@link Drain}. */
     void checkNoNegative() throws InterruptedException {
         if (this == NONE) return;

@@ -105,6 +105,9 @@ final class HalfMessages extends Rig {
         isDone = true;
         for (Thread consumer : consumers) consumer.join();
         judge();
+        List<String> queues = new ArrayList<>();
+        for (int i = 0; i < QUEUES; i++) queues.add("queue:half." + i);
+        figures(spec).afterConsumers(queues);
         return broker;
     }
 

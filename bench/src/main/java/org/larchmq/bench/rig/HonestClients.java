@@ -48,13 +48,24 @@ final class HonestClients implements AutoCloseable {
         for (int i = 0; i < clients; i++) {
             int number = i;
             boolean transacted = i % 4 == 2;
-            boolean asks = i % 4 == 3;
+            boolean asks = asks(i);
             threads.add(new Thread(
                     () -> work(number, transacted, asks ? this::asking : this::sending), "honest-" + number));
             if (asks) threads.add(new Thread(() -> answer(number), "honest-responder-" + number));
         }
         threads.forEach(thread -> thread.setDaemon(true));
         threads.forEach(Thread::start);
+    }
+
+    /** The queues of the clients that receive what they have sent; a responder may leave a last question in its queue. */
+    static List<String> ownQueues(int clients) {
+        List<String> queues = new ArrayList<>();
+        for (int i = 0; i < clients; i++) if (!asks(i)) queues.add("queue:honest." + i);
+        return queues;
+    }
+
+    private static boolean asks(int client) {
+        return client % 4 == 3;
     }
 
     /** Latencies in µs since the last call. */

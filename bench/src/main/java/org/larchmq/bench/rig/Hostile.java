@@ -93,6 +93,7 @@ final class Hostile extends Rig {
         report();
         if (!broker.isAlive()) throw new RigException("the broker ended:\n" + broker.lastLines(15));
         say("the broker's memory: at most %,d MiB", broker.peakResidentBytes() >> 20);
+        figures(broker.spec()).afterConsumers(HonestClients.ownQueues(honest));
         checkAndStop(broker);
         if (broker.exitCode() != 0 && broker.exitCode() != 143)
             failed("the broker's exit code is %d", broker.exitCode());

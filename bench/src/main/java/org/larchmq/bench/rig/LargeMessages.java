@@ -9,6 +9,7 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
         name = "large-messages",
         description = "1 GiB in large persistent messages through a broker with a small heap: sent, kill -9, received.")
 final class LargeMessages extends Rig {
+    private static final String QUEUE = "queue:large";
     private static final int PIECE_BYTES = 1 << 20;
     private static final int RECEIVE_LIMIT_MILLIS = 120_000;
     private static final Pattern HEAP_BEFORE_COLLECTION = Pattern.compile("(\\d+)M->\\d+M\\(\\d+M\\)");
@@ -56,6 +58,8 @@ final class LargeMessages extends Rig {
         check("sending", broker);
         broker.kill();
         broker = startBroker(spec);
+        Figures figures = figures(spec);
+        Map<String, Figures.Shown> before = figures.beforeDrain(List.of(QUEUE));
         try (Connection connection = connect(spec)) {
             connection.start();
             long start = System.nanoTime();
@@ -63,6 +67,7 @@ final class LargeMessages extends Rig {
             sayRate("received", start);
         }
         check("receiving", broker);
+        if (!hasFailed()) figures.afterDrain(before, Map.of(QUEUE, (long) messages));
         checkAndStop(broker);
     }
 

@@ -213,6 +213,8 @@ final class ScheduledMessages extends Rig {
 
     /** Sends messages ahead of their time, and receives them. @param dueMillis after the first one */
     private void stream(String name, int messages, LongUnaryOperator dueMillis) throws Exception {
+        Figures figures = figures(broker.spec());
+        Map<String, Figures.Shown> before = figures.beforeDrain(List.of("queue:" + name));
         long firstDue = System.currentTimeMillis() + LEAD_MILLIS;
         send(messages, name, i -> firstDue + dueMillis.applyAsLong(i) - System.currentTimeMillis());
         if (System.currentTimeMillis() > firstDue) {
@@ -231,6 +233,7 @@ final class ScheduledMessages extends Rig {
             }
         }
         received.report(name);
+        figures.afterDrain(before, Map.of("queue:" + name, (long) received.count));
     }
 
     /** Compares the blocking sends of another client before and during a burst. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,6 +64,7 @@ final class TaggedQueue extends Rig {
     private int passes;
 
     private static final String LAST = "last";
+    private static final String TAGGED = "queue:tagged";
 
     private String url;
 
@@ -72,10 +74,13 @@ final class TaggedQueue extends Rig {
         url = spec.url();
         BrokerProcess broker = startBroker(spec);
         if (passes > 0) passOverAll(broker);
+        Figures figures = figures(spec);
         long[] medians = new long[rounds];
         for (int round = 0; round < rounds; round++) {
             fill();
+            Map<String, Figures.Shown> before = figures.beforeDrain(List.of(TAGGED));
             long[] rates = drain();
+            figures.afterDrain(before, Map.of(TAGGED, (long) messages));
             Arrays.sort(rates);
             medians[round] = rates[rates.length / 2];
             say(
