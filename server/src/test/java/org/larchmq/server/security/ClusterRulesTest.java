@@ -19,6 +19,7 @@ import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.scram.ScramVerifier;
 
 /** Users and permissions in a cluster of three brokers, with their own directories and sockets. */
 class ClusterRulesTest {
@@ -64,6 +65,26 @@ class ClusterRulesTest {
         return new LarchConnectionFactory(
                         "failover:(tcp://127.0.0.1:" + brokers.get(2).port() + ")?timeout=60s")
                 .createContext(user, SecuredBroker.PASSWORD);
+    }
+
+    /** The salts of the other real users stay, so a salt that changed would show that its user is unknown. */
+    @Test
+    void anUnknownUsersSaltIsTheSameEverywhereWhateverUsersChange() throws Exception {
+        start("first");
+        start("second");
+        start("third");
+        connect("first").close();
+        String decoy = securities.get(0).verifierOf("ghost").text();
+        String another =
+                ScramVerifier.of("another", ScramVerifier.MIN_ITERATIONS).text();
+        AccessRules changed = AccessRules.FRESH.withUser("aaron", user -> user.withVerifier(another));
+
+        securities.get(0).change(rules -> changed).join();
+
+        for (Security each : securities) {
+            SecuredBroker.await(() -> each.rules().equals(changed));
+            assertThat(each.verifierOf("ghost").text()).isEqualTo(decoy);
+        }
     }
 
     @Test

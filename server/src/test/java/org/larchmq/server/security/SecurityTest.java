@@ -94,6 +94,25 @@ class SecurityTest {
         assertThat(key).hasContent("damaged");
     }
 
+    /** A stranger could test guesses of a password against a salt that derives from it, without asking the broker again. */
+    @Test
+    void withAnUnreadableKeyNoSaltDerivesFromAPassword() throws IOException {
+        Path key = directory.resolve("users.yaml.key");
+        Files.delete(key);
+        Files.createDirectory(key); // which not even root can read as a file
+        authenticator.close();
+        authenticator = security(true);
+        authenticator.refresh();
+
+        ScramVerifier alice = authenticator.verifierOf("alice");
+        assertThat(authenticator.verifierOf("bob").text())
+                .isEqualTo(authenticator.verifierOf("bob").text())
+                .isNotEqualTo(alice.decoyFor("bob", alice).text());
+        assertThat(isLetIn("alice", "secret")).isTrue();
+        assertThat(isLetIn("bob", "secret")).isFalse();
+        assertThat(key).isEmptyDirectory();
+    }
+
     @Test
     void aUserWithoutPasswordCannotLogInWithOne() {
         authenticator.change(rules -> rules.withUser("robot", user -> user)).join();
