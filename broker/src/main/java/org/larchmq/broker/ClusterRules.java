@@ -28,6 +28,7 @@ final class ClusterRules implements RuleStore {
 
     private final Supplier<ShardRuntime> leading;
     private volatile AccessRules rules = AccessRules.CLOSED;
+    private volatile String saltSecret = "";
     private AccessRules first;
     private AccessRecords records; // null until the store is open
     private long changesSeen;
@@ -50,11 +51,17 @@ final class ClusterRules implements RuleStore {
         return rules;
     }
 
+    @Override
+    public String saltSecret() {
+        return saltSecret;
+    }
+
     /** Takes up what the log says. On the shard's loop, and before a new leader serves anybody. */
     void look() {
         if (first == null) return;
         read();
         if (!isInLog) store(none -> first, new CompletableFuture<>());
+        else if (saltSecret.isEmpty()) store(same -> same, new CompletableFuture<>()); // adds the secret
     }
 
     /** Reads from another state from now on. On the shard's loop. */
@@ -66,6 +73,7 @@ final class ClusterRules implements RuleStore {
     private void read() {
         if (records == null || records.changes() == changesSeen) return;
         changesSeen = records.changes();
+        saltSecret = RuleRecords.saltSecret(records);
         Optional<AccessRules> found = RuleRecords.read(records);
         isInLog = found.isPresent();
         if (isInLog && !found.get().equals(rules)) rules = found.get();

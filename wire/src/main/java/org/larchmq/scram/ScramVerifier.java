@@ -1,5 +1,6 @@
 package org.larchmq.scram;
 
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
@@ -70,6 +71,11 @@ public final class ScramVerifier {
     public static ScramVerifier ofNobody() {
         return ofSaltedPassword(
                 ScramCrypto.random(ScramCrypto.KEY_BYTES), ScramCrypto.random(SALT_BYTES), DEFAULT_ITERATIONS);
+    }
+
+    /** Returns a key for {@link #decoyFor} that is the same for the same secret, which must be random and not empty. */
+    public static ScramVerifier ofSecret(String secret) {
+        return ofSaltedPassword(secret.getBytes(StandardCharsets.UTF_8), new byte[SALT_BYTES], DEFAULT_ITERATIONS);
     }
 
     /** @throws IllegalArgumentException says what is wrong, without quoting the text */

@@ -8,6 +8,11 @@ public interface RuleStore {
     /** Returns the current rules. Cheap, and the same object until they change. */
     AccessRules rules();
 
+    /** Returns the secret from which all brokers of a cluster derive the salts of unknown users; empty for none. */
+    default String saltSecret() {
+        return "";
+    }
+
     /**
      * Changes one user or one role. The caller has checked that it may, and records the change in the audit. May write a
      * file: not for an event loop.

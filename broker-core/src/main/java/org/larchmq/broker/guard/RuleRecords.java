@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
@@ -23,11 +24,13 @@ import org.larchmq.broker.state.AccessRecords;
  * | key             | lines of the value                                              |
  * | rules/role/NAME | name; one per grant: permissions with commas, a space, pattern  |
  * | rules/user/NAME | name; verifier; roles with commas; one per limit: name=number   |
+ * | rules/salts     | a random secret, written once, for the salts of unknown users   |
  * | rules/whole     | "yes". Written last: without it the other records do not count  |
  * </pre>
  */
 public final class RuleRecords {
     private static final String ALL = "rules/", ROLE = "rules/role/", USER = "rules/user/", WHOLE = "rules/whole";
+    private static final String SALTS = "rules/salts";
 
     private RuleRecords() {}
 
@@ -41,6 +44,11 @@ public final class RuleRecords {
             else if (key.startsWith(ROLE)) roles.add(role(value.split("\n", -1)));
         });
         return Optional.of(AccessRules.of(users, roles));
+    }
+
+    /** Returns the secret from which the salts of unknown users derive; empty when the log has none yet. */
+    public static String saltSecret(AccessRecords records) {
+        return records.under(ALL).getOrDefault(SALTS, "");
     }
 
     private static User user(String[] lines) {
@@ -71,6 +79,7 @@ public final class RuleRecords {
         for (String kind : List.of(USER, ROLE)) {
             for (String key : before.keySet()) if (key.startsWith(kind)) after.putIfAbsent(key, "");
         }
+        if (!before.containsKey(SALTS)) after.put(SALTS, UUID.randomUUID().toString());
         after.put(WHOLE, "yes");
         return after.entrySet().stream()
                 .filter(record -> !record.getValue().equals(before.get(record.getKey())))

@@ -17,26 +17,30 @@ final class DecoyKey {
     private static final Logger LOG = LoggerFactory.getLogger(DecoyKey.class);
 
     private final Path file;
-    private volatile ScramVerifier key; // null when it cannot be read or stored
+    private final ScramVerifier key;
     private boolean needsWriting; // guarded by this
 
     DecoyKey(Path usersFile) {
         file = usersFile.resolveSibling(usersFile.getFileName() + ".key");
-        try {
-            key = ScramVerifier.parse(Files.readString(file).strip());
-        } catch (NoSuchFileException missing) {
-            key = ScramVerifier.ofNobody();
-            needsWriting = true;
-        } catch (IOException e) {
-            giveUp(e); // a new key in its place would change all salts
-        } catch (IllegalArgumentException damaged) {
-            giveUp(new IOException("it holds no key")); // the cause might quote the secret
-        }
+        key = read().orElseGet(ScramVerifier::ofNobody);
     }
 
-    /** Returns the key; empty when it could not be read or stored, since it would then change at every start. */
-    Optional<ScramVerifier> get() {
-        return Optional.ofNullable(key);
+    private Optional<ScramVerifier> read() {
+        try {
+            return Optional.of(ScramVerifier.parse(Files.readString(file).strip()));
+        } catch (NoSuchFileException missing) {
+            needsWriting = true;
+        } catch (IOException e) {
+            warn(e); // the file stays, so that the old salts come back when it can be read again
+        } catch (IllegalArgumentException damaged) {
+            warn(new IOException("it holds no key")); // the cause might quote the secret
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the key. When the file cannot be read or written, it is another one after every start. */
+    ScramVerifier get() {
+        return key;
     }
 
     /** Writes a new key to its file. Only the first call tries. */
@@ -46,14 +50,13 @@ final class DecoyKey {
         try {
             PrivateFile.write(file, key.text() + "\n");
         } catch (IOException e) {
-            giveUp(e);
+            warn(e);
         }
     }
 
-    private void giveUp(IOException why) {
-        key = null;
+    private void warn(IOException why) {
         LOG.warn(
-                "LMQ415 The file {} cannot be used, so a new password can show strangers which users exist: {}."
+                "LMQ415 The file {} cannot be used, so a restart can show strangers which users exist: {}."
                         + " Remedy: restore it, let the broker's user read it and write to its directory, and restart",
                 file,
                 why.toString());

@@ -29,7 +29,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
 
     private final LocalSecret localSecret;
     private final UsersFile file;
-    private final DecoyKey decoyKey; // null in a cluster, whose brokers must all give the same salts
+    private final DecoyKey decoyKey; // null in a cluster, which has the secret in its log
     private final AuditFile audit;
     private final SendingSessions sendingSessions = new SendingSessions();
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
@@ -102,7 +102,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         return settings.mechanisms();
     }
 
-    /** Does the same work for known and unknown users. Without a {@link DecoyKey}, a real verifier serves as the key. */
+    /** Does the same work for known and unknown users. */
     @Override
     public ScramVerifier verifierOf(String user) {
         AccessRules rules = rules();
@@ -112,12 +112,19 @@ public final class Security implements Authenticator, Access, AutoCloseable {
                 .findFirst()
                 .map(ScramVerifier::parse)
                 .orElseGet(this::nobody);
-        ScramVerifier key = decoyKey == null ? model : decoyKey.get().orElse(model);
-        String decoy = model.decoyFor(user, key).text();
+        String decoy = model.decoyFor(user, saltKey()).text();
         return ScramVerifier.parse(rules.findUser(user)
                 .map(User::verifier)
                 .filter(text -> !text.isEmpty())
                 .orElse(decoy));
+    }
+
+    /** Never a real verifier: strangers could test guesses of its password against the salts that they are told. */
+    private ScramVerifier saltKey() {
+        if (decoyKey != null) return decoyKey.get();
+        RuleStore current = store;
+        String secret = current == null ? "" : current.saltSecret();
+        return secret.isEmpty() ? nobody() : ScramVerifier.ofSecret(secret);
     }
 
     private synchronized ScramVerifier nobody() {
