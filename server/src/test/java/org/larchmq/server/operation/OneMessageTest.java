@@ -1,0 +1,72 @@
+package org.larchmq.server.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.json.Json;
+
+/** A queue that is deleted and created again gives the old places to new messages. */
+class OneMessageTest {
+    private AdministeredBroker broker;
+    private Map<String, Object> old;
+    private Map<String, Object> current;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        broker = new AdministeredBroker(data).start();
+        broker.call("destination create", "destination", "archive");
+        old = createOrdersWithOneMessage();
+        broker.call("destination delete", "destination", "orders");
+        current = createOrdersWithOneMessage();
+        assertThat(current.get("place")).isEqualTo(old.get("place"));
+    }
+
+    private Map<String, Object> createOrdersWithOneMessage() throws IOException {
+        broker.call("destination create", "destination", "orders");
+        broker.call("message send", "destination", "orders", "text", "order");
+        return broker.items("message browse", "queue", "orders").get(0);
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    private Map<String, Object> call(String verb, Map<String, Object> message) throws IOException {
+        Map<String, Object> arguments = Json.of("queue", "orders", "place", message.get("place"));
+        arguments.put("id", message.get("id"));
+        if (verb.equals("move") || verb.equals("copy")) arguments.put("target", "archive");
+        return broker.client(broker.owner).call("message " + verb, arguments);
+    }
+
+    @Test
+    void anotherMessageAtThePlaceIsLeftAlone() throws IOException {
+        for (String verb : List.of("show", "delete", "move", "copy", "redrive")) {
+            assertThatThrownBy(() -> call(verb, old)).hasMessageContaining("another message is at 4L0");
+        }
+        assertThat(broker.unsettled("orders")).isEqualTo(1);
+        assertThat(broker.unsettled("archive")).isZero();
+    }
+
+    @Test
+    void theMessageThatIsMeantIsDeleted() throws IOException {
+        Object job = Json.object(call("delete", current).get("job")).get("id");
+        assertThat(broker.call("job show", "id", job, "wait", 10)).containsEntry("done", 1L);
+    }
+
+    @Test
+    void anIdWithoutAPlaceDoesNotMeanAllMessages() throws IOException {
+        assertThatThrownBy(() -> broker.call("message delete", "queue", "orders", "id", old.get("id")))
+                .hasMessageContaining("an id does not find a message");
+        assertThat(broker.unsettled("orders")).isEqualTo(1);
+    }
+}
