@@ -816,6 +816,13 @@ paths:
           description: One message, by the place that browse shows.
           type: string
           maxLength: 8192
+      - name: id
+        in: query
+        required: false
+        schema:
+          description: With a place, the JMSMessageID that must be there. Another message is refused.
+          type: string
+          maxLength: 8192
   /api/v1/message/body:
     get:
       operationId: message.body
@@ -995,6 +1002,10 @@ paths:
                   description: One message, by the place that browse shows.
                   type: string
                   maxLength: 8192
+                id:
+                  description: With a place, the JMSMessageID that must be there. Another message is refused.
+                  type: string
+                  maxLength: 8192
                 rate:
                   description: Messages per second at most.
                   type: integer
@@ -1051,6 +1062,10 @@ paths:
                   maxLength: 8192
                 place:
                   description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                id:
+                  description: With a place, the JMSMessageID that must be there. Another message is refused.
                   type: string
                   maxLength: 8192
                 rate:
@@ -1111,6 +1126,10 @@ paths:
                   description: One message, by the place that browse shows.
                   type: string
                   maxLength: 8192
+                id:
+                  description: With a place, the JMSMessageID that must be there. Another message is refused.
+                  type: string
+                  maxLength: 8192
                 rate:
                   description: Messages per second at most.
                   type: integer
@@ -1162,6 +1181,10 @@ paths:
                   maxLength: 8192
                 place:
                   description: One message, by the place that browse shows.
+                  type: string
+                  maxLength: 8192
+                id:
+                  description: With a place, the JMSMessageID that must be there. Another message is refused.
                   type: string
                   maxLength: 8192
                 rate:

@@ -45,17 +45,25 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
 
     /** @param asks whether a dry run is shown first, and the person has to agree */
     int change(String operation, Map<String, Object> arguments, boolean asks) throws IOException {
-        if (asks) {
-            Map<String, Object> dryRun = new HashMap<>(arguments);
-            dryRun.put(Parameter.DRY_RUN.name(), true);
-            tell(client.call(operation, dryRun), command.getErr());
-            Prompts.confirm();
-        }
-        Map<String, Object> outcome = client.call(operation, arguments);
+        Map<String, Object> outcome = client.call(operation, asks ? confirmed(operation, arguments) : arguments);
         if (outcome.containsKey("job")) return follow(Json.object(outcome.get("job")));
         if (output.isForPeople()) tell(outcome, command.getOut());
         else output.print(command.getOut(), outcome);
         return ExitCodes.OK;
+    }
+
+    /** Returns the arguments to which the person has agreed. Of one message they name the id that was shown. */
+    private Map<String, Object> confirmed(String operation, Map<String, Object> arguments) throws IOException {
+        Map<String, Object> dryRun = new HashMap<>(arguments);
+        dryRun.put(Parameter.DRY_RUN.name(), true);
+        Map<String, Object> shown = client.call(operation, dryRun);
+        tell(shown, command.getErr());
+        Prompts.confirm();
+        Map<String, Object> agreed = new HashMap<>(arguments);
+        List<Map<String, Object>> sample = Json.objects(shown.get("sample"));
+        if (arguments.containsKey("place") && !sample.isEmpty())
+            agreed.putIfAbsent("id", sample.get(0).get("id"));
+        return agreed;
     }
 
     private static void tell(Map<String, Object> outcome, PrintWriter to) {

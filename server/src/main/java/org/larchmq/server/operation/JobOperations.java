@@ -17,6 +17,7 @@ import org.larchmq.server.job.JobView;
 import org.larchmq.server.job.Jobs;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.Node;
 import org.larchmq.server.monitor.Words;
 
@@ -33,7 +34,7 @@ final class JobOperations {
             Parameter.address("target", "The queue that they go to; it must exist.");
     private static final Parameter<Optional<String>> PLACE = MessageOperations.PLACE.optional();
     private static final Parameter<?>[] FILTERS = {
-        MessageOperations.SELECTOR, MessageOperations.ORIGIN, MessageOperations.ABOUT, PLACE
+        MessageOperations.SELECTOR, MessageOperations.ORIGIN, MessageOperations.ABOUT, PLACE, MessageOperations.ID
     };
     private static final Parameter<Long> ID = Parameter.id("id", "The number of the job.");
     private static final Parameter<Long> WAIT =
@@ -101,9 +102,13 @@ final class JobOperations {
         Jobs.Steps steps =
                 (from, most) -> Node.await(shard.submit(same -> same.changes().messages(request, from, most)));
         boolean isOne = call.get(PLACE).isPresent();
-        if (isOne) MessageOperations.find(call);
+        if (!isOne && call.get(MessageOperations.ID).isPresent()) {
+            throw AdminError.BAD_REQUEST.because(
+                    "an id does not find a message by itself", "give its place too, or a selector on JMSMessageID");
+        }
         String start = call.get(PLACE).orElse(MessageListing.FIRST);
         String bounded = steps.next(start, 0).next();
+        if (isOne) MessageOperations.find(call); // only now, since the steps are bound to the queue from here on
         long atMost = isOne ? 1 : call.destination(queue).unsettled();
         String where = " from " + queue + (hasTarget ? " to " + call.get(TARGET) : "");
         if (call.isDryRun()) return dryRun(call, request, start, atMost, where);

@@ -41,6 +41,9 @@ public final class MessageOperations {
             .or("");
     static final Parameter<String> PLACE = Parameter.text("place", "One message, by the place that browse shows.")
             .map(MessageOperations::checkPlace);
+    static final Parameter<Optional<String>> ID = Parameter.text(
+                    "id", "With a place, the JMSMessageID that must be there. Another message is refused.")
+            .optional();
     private static final Parameter<Boolean> LAST =
             Parameter.flag("last", "Begin one page before the end of the queue.");
     private static final Parameter<Optional<Long>> SINCE = Parameter.time(
@@ -76,7 +79,7 @@ public final class MessageOperations {
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
                         .on(QUEUE, Permission.BROWSE)
-                        .with(PLACE)
+                        .with(PLACE, ID)
                         .answers(MessageDetails.class, MessageOperations::show),
                 revealing("message body", "Download the body of a message.")
                         .on(QUEUE, Permission.BROWSE)
@@ -119,7 +122,18 @@ public final class MessageOperations {
         return page(call, call.after().isEmpty() ? start : call.after(), call.limit());
     }
 
+    /** A place is used again in a new queue of the same name, and for messages in memory after a restart. */
     static StoredView find(Call call) {
+        StoredView found = atPlace(call);
+        Optional<String> meant = call.get(ID);
+        if (meant.isEmpty()) return found;
+        if (meant.get().equals(new MessageReader(found).view().id())) return found;
+        throw AdminError.CONFLICT.because(
+                "another message is at " + call.get(PLACE) + " in " + call.get(QUEUE),
+                "browse the queue again; it may have been deleted and created again");
+    }
+
+    private static StoredView atPlace(Call call) {
         return stored(call, call.get(QUEUE).queue()).slice(call.get(PLACE), 1).items().stream()
                 .findFirst()
                 .orElseThrow(() -> AdminError.NOT_FOUND.because(

@@ -52,7 +52,7 @@ export function messages({destination: queue, forDeadLetters}, {selector, origin
       live: false,
       empty: selector || since || origin || about ? 'No message matches.' : 'The queue is empty.',
       columns: [
-        {...column('Message', ({place, id, held}) => [link('message', {queue, place}, id), held && badge('held')]), kind: 'whole'},
+        {...column('Message', ({place, id, held}) => [link('message', {queue, place, id}, id), held && badge('held')]), kind: 'whole'},
         {...column('Sent', message => time(message.sent)), kind: 'whole'},
         forDeadLetters ? column('From', ({trail}) => trail && destinationLink(trail.origin)) : figure('Deliveries', 'deliveries'),
         figure('Size', message => size(message.bodyBytes)),
@@ -62,10 +62,12 @@ export function messages({destination: queue, forDeadLetters}, {selector, origin
   ];
 }
 
-export function Message({values: {queue = '', place}}) {
-  const shown = useAnswer('message show', {queue, place}, false);
-  const one = (label, operation, ...fields) => action(label, operation,
-    {title: `${label} this message`, destroys: true, values: {queue, place}, fields, then: href('destination', {name: queue})});
+export function Message({values: {queue = '', place, id}}) {
+  const shown = useAnswer('message show', {queue, place, id}, false);
+  const one = (label, operation, ...fields) => action(label, operation, {
+    title: `${label} this message`, destroys: true, values: {queue, place, id: shown.answer.message.id}, fields,
+    then: href('destination', {name: queue}),
+  });
   const texts = object => Object.entries(object).map(([name, value]) => [name, code(JSON.stringify(value))]);
   return [
     heading(['Message in ', destinationLink(queue)], shown.answer && [
