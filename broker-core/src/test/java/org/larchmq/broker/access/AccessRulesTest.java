@@ -78,6 +78,18 @@ class AccessRulesTest {
         assertThat(guesses.mayTell(eve, true, TimeUnit.MINUTES.toNanos(1))).isTrue();
     }
 
+    /** HTTP writes an address in brackets, and a link-local one has a zone. */
+    @ParameterizedTest
+    @ValueSource(strings = {"2001:db8:0:1:8000:0:0:1", "[2001:db8:0:1:0:0:0:ff]", "2001:db8:0:1::ff%gone0"})
+    void theAddressesOfOneIpv6NetworkShareTheirGuesses(String address) {
+        WrongPasswords guesses = new WrongPasswords();
+        for (int i = 0; i < 10; i++) guesses.mayTell(new Caller("alice", "2001:db8:0:1::" + i, "tls", false), false, i);
+        Caller same = new Caller("alice", address, "tls", false);
+        Caller next = new Caller("alice", "2001:db8:0:2::1", "tls", false);
+        assertThat(guesses.isBlocked(same, 10)).isTrue();
+        assertThat(guesses.isBlocked(next, 10)).isFalse();
+    }
+
     @Test
     void unansweredPasswordsCountOnceEach() {
         WrongPasswords guesses = new WrongPasswords();

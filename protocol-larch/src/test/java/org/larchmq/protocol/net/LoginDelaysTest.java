@@ -59,6 +59,16 @@ class LoginDelaysTest {
     }
 
     @Test
+    void theAddressesOfOneIpv6NetworkShareTheirDebt() throws UnknownHostException {
+        for (int i = 1; i <= 100; i++) breakOff(InetAddress.getByName("2001:db8:0:1::" + i), 1, MILLISECOND);
+
+        InetAddress same = InetAddress.getByName("2001:db8:0:1:8000::1");
+        InetAddress next = InetAddress.getByName("2001:db8:0:2::1");
+        assertThat(delays.delayMillis(same, now)).isEqualTo(250);
+        assertThat(delays.delayMillis(next, now)).isZero();
+    }
+
+    @Test
     void aQuietAddressStartsAfresh() {
         breakOff(CLIENT, 100, MILLISECOND);
         now += LoginDelays.LONGEST_NANOS + LoginDelays.REMEMBERED_NANOS + 1;
