@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Allows ten wrong passwords a minute for each address and user. Safe from any thread. */
+/** Allows ten wrong passwords a minute for each {@link AddressGroup} and user. Safe from any thread. */
 public final class WrongPasswords {
     /** What a caller is told who has to wait. */
     public static final String TOO_MANY =
@@ -30,7 +30,7 @@ public final class WrongPasswords {
 
     /** Whether the caller must not learn now whether a password is right. */
     public synchronized boolean isBlocked(Caller caller, long nowNanos) {
-        Deque<Attempt> attempts = byAddress.get(caller.address());
+        Deque<Attempt> attempts = byAddress.get(AddressGroup.of(caller));
         if (attempts == null) return false;
         attempts.removeIf(attempt -> nowNanos - attempt.atNanos >= WINDOW_NANOS);
         int user = caller.user().hashCode();
@@ -59,14 +59,14 @@ public final class WrongPasswords {
         byte[] salted = (salt + caller.user() + '\0' + password).getBytes(StandardCharsets.UTF_8);
         long guess = UUID.nameUUIDFromBytes(salted).getMostSignificantBits() >>> 40
                 | 1L << 24; // too short to tell the password
-        Deque<Attempt> known = byAddress.get(caller.address());
+        Deque<Attempt> known = byAddress.get(AddressGroup.of(caller));
         if (known == null || known.stream().noneMatch(attempt -> attempt.guess == guess))
             count(caller, nowNanos, guess);
     }
 
     private void count(Caller caller, long nowNanos, long guess) {
         byAddress
-                .computeIfAbsent(caller.address(), absent -> new ArrayDeque<>())
+                .computeIfAbsent(AddressGroup.of(caller), absent -> new ArrayDeque<>())
                 .add(new Attempt(caller.user().hashCode(), nowNanos, guess));
         if (byAddress.size() > MAX_ADDRESSES)
             byAddress.remove(byAddress.keySet().iterator().next());
