@@ -226,6 +226,24 @@ class ForwarderTest {
     }
 
     @Test
+    void aTemporaryQueueDropsAtTheHighWaterMarkToo() {
+        var made = broker.answer(then -> client.open(DestinationKind.TEMPORARY_QUEUE, "", then));
+        client.consume(1, DestinationKind.TEMPORARY_QUEUE, made.name(), "", 9, reply -> {});
+        client.send((int) made.value(), SimulatedClient.message(7, 1, new byte[1], false, 4, 0), code -> {});
+        broker.run();
+        broker.shard.log().heedPressure(() -> CommitLog.REFUSING);
+        assertThat(broker.shard.log().acceptsMessages()).isFalse();
+
+        client.session().giveBack(1, 1, new OnReturn(0, "no stock", ""));
+        broker.run();
+
+        assertThat(broker.shard.state().find(false, made.name()).unsettledMessages())
+                .isZero();
+        broker.advance(60_000);
+        assertThat(client.deliveries).hasSize(1);
+    }
+
+    @Test
     void aFailureHasAReason() {
         assertThatThrownBy(() -> new Failure("", "", 0, "")).isInstanceOf(IllegalArgumentException.class);
     }
