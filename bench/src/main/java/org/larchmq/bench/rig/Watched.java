@@ -3,6 +3,7 @@ package org.larchmq.bench.rig;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,10 +86,10 @@ final class Watched extends Rig {
             for (int i = 0; i < PRODUCERS; i++) producers.add(threads.submit(() -> produce(factory)));
             for (int warmUp = 0; warmUp < 4; warmUp++) turn(true);
             answerMillis.clear();
-            double heapBefore = liveHeapMib(broker);
-            compareTurns();
-            double heapAfter = liveHeapMib(broker);
-            say("live heap: %.0f MiB before, %.0f MiB after", heapBefore, heapAfter);
+            double heapBefore = liveHeapMib(broker, "before");
+            double heapHalfway = compareTurns(broker);
+            double heapAfter = liveHeapMib(broker, "after");
+            say("live heap: %.0f MiB before, %.0f MiB halfway, %.0f MiB after", heapBefore, heapHalfway, heapAfter);
             if (heapAfter > heapBefore * (1 + TOLERANCE) + 16) failed("the heap has grown");
             sending = false;
             for (Future<?> producer : producers) producer.get(1, TimeUnit.MINUTES);
@@ -110,7 +111,9 @@ final class Watched extends Rig {
         }
     }
 
-    private void compareTurns() throws Exception {
+    /** Returns the live heap halfway in MiB, which tells caches that fill from memory that keeps growing. */
+    private double compareTurns(BrokerProcess broker) throws Exception {
+        double heapHalfway = 0;
         List<Double> rates = new ArrayList<>();
         List<Double> p99s = new ArrayList<>();
         for (long seconds = 0; seconds < time.toSeconds(); seconds += 2 * TURN_SECONDS) {
@@ -121,12 +124,15 @@ final class Watched extends Rig {
                     rate(alone), alone.getValueAtPercentile(99), rate(watched), watched.getValueAtPercentile(99));
             rates.add(rate(watched) / rate(alone));
             p99s.add((double) watched.getValueAtPercentile(99) / alone.getValueAtPercentile(99));
+            boolean isPastHalf = 2 * (seconds + 2 * TURN_SECONDS) >= time.toSeconds();
+            if (heapHalfway == 0 && isPastHalf) heapHalfway = liveHeapMib(broker, "halfway");
         }
         say(
                 "watched / alone, medians of %d pairs: throughput %.2f, p99 %.2f",
                 rates.size(), median(rates), median(p99s));
         if (median(rates) < 1 - TOLERANCE || median(p99s) > 1 + TOLERANCE)
             failed("administration costs senders more than a tenth");
+        return heapHalfway;
     }
 
     private Histogram turn(boolean isWatched) throws Exception {
@@ -157,10 +163,12 @@ final class Watched extends Rig {
         answerMillis.computeIfAbsent(path, absent -> new ArrayList<>()).add((System.nanoTime() - began) / 1e6);
     }
 
-    private static double liveHeapMib(BrokerProcess broker) throws InterruptedException {
+    /** Leaves the sizes by class in the scratch directory. */
+    private double liveHeapMib(BrokerProcess broker, String when) throws IOException, InterruptedException {
         String histogram = Shell.mustRun(
                         System.getProperty("java.home") + "/bin/jcmd", "" + broker.pid(), "GC.class_histogram")
                 .strip();
+        Files.writeString(work.resolve("heap-" + when + ".txt"), histogram);
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / (double) (1 << 20);
     }
 
