@@ -108,4 +108,23 @@ class KeyedSelectorsTest extends KeyedQueue {
         broker.run();
         assertThat(admin("keys list\t\torders")).contains("name=a\tstate=held\theld=1\twaiting=0");
     }
+
+    @Test
+    void aMessageCalledUpDuringALookIsNotForgotten() {
+        String all = "JMSPriority >= 0";
+        SimulatedClient third = broker.connect();
+        consume(first, 4, all);
+        send(1, "aaba");
+        assertThat(got(first)).containsExactly(1L, 2L, 3L, 4L);
+        consume(second, 1, all);
+        consume(third, 0, all);
+        first.giveBack(false, reply -> {}, new long[] {1, 2, 3});
+        broker.run();
+        assertThat(got(second)).as("it passes over 2, and does not come to 4").containsExactly(3L);
+        first.credit(1, 10);
+        third.credit(1, 10); // its turn is next
+        broker.run();
+        assertThat(got(first)).containsExactly(2L, 4L);
+        assertThat(got(third)).isEmpty();
+    }
 }
