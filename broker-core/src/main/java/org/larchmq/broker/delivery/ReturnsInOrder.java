@@ -20,6 +20,8 @@ final class ReturnsInOrder {
     private long done;
     private long noted;
     private long leftFrom = NOTHING;
+    private boolean wasRemovedKept;
+    private boolean wasRemovedCalledUp;
     /** Null for none: messages that had waited for their key, one of each at a time. */
     private PriorityQueue<Long> calledUp;
 
@@ -116,13 +118,21 @@ final class ReturnsInOrder {
         return calledUp == null ? kept : Math.min(kept, calledUp.peek());
     }
 
-    /** They have looked at the first place. */
+    /** They look at the first place. */
     void removeFirst() {
         long place = first();
-        if (first < end && places[first] == place) first++;
+        wasRemovedKept = first < end && places[first] == place;
+        wasRemovedCalledUp = calledUp != null && calledUp.peek() == place;
+        if (wasRemovedKept) first++;
         while (calledUp != null && calledUp.peek() == place) {
             calledUp.poll();
             if (calledUp.isEmpty()) calledUp = null;
         }
+    }
+
+    /** They have to look again at the place that was removed last. To be called before the next {@link #advance}. */
+    void putBack(long place) {
+        if (wasRemovedKept) first--;
+        if (wasRemovedCalledUp) callUp(place);
     }
 }

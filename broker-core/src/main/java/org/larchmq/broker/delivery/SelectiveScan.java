@@ -21,7 +21,6 @@ final class SelectiveScan {
     private static final int MAX_LOOKS = 2048;
     /** What it costs to read a message, compared to one that is passed over by its row, or that somebody has. */
     private static final int READ_COST = 32;
-
     /** Messages that a consumer may read in its turn, however many others there are: frames with one each cost more. */
     private static final int LEAST_SHARE = 32;
 
@@ -197,18 +196,20 @@ final class SelectiveScan {
             Handout handout = handout(priority, fromMemory);
             if (handout.isUnheld(offset)) {
                 if (!mayLook()) return false;
+                returns.removeFirst(); // before the offer, which may call up an older message, or this one again
                 Consumer taker = offer(lane, handout, offset, fromMemory);
                 left -= 1 + READ_COST * message.takeReads();
                 if (found) {
+                    returns.putBack(offset);
                     if (!isBeingReserved(priority, offset)) feed.reserveSingly(priority, OffsetRanges.of(offset));
                     pickers.waitIfReserving(feed, priority, offset);
                     return false;
                 }
                 count(taker);
             } else {
+                returns.removeFirst();
                 feed.keyed().gone(pickers, priority, offset, fromMemory);
             }
-            returns.removeFirst();
         }
         return true;
     }
