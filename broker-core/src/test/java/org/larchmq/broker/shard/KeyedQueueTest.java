@@ -247,4 +247,20 @@ class KeyedQueueTest extends KeyedQueue {
         acknowledge(first, 1, 1);
         assertThat(got(third)).containsExactly(4L);
     }
+
+    @Test
+    void aMessageInMemoryWaitsForOlderLoggedOnes() {
+        persistent = false;
+        consume(first, 1);
+        send(1, "a");
+        assertThat(got(first)).containsExactly(1L);
+        consume(second, 10);
+        byte[] logged = SimulatedClient.message(7, 2, new byte[40_000], false, 4, 0);
+        producer.sendLarge(0, producer.queue("orders"), SimulatedClient.keyed("a", logged), code -> {});
+        broker.run();
+        first.credit(1, 10); // the turn of the second consumer is next
+        send(3, "a");
+        assertThat(got(first)).containsExactly(2L, 3L);
+        assertThat(got(second)).isEmpty();
+    }
 }
