@@ -144,10 +144,16 @@ final class Key<C extends Taker> {
         return removed;
     }
 
-    /** Whether no message of its lane waits before it in the line. */
+    /**
+     * Whether no message of its priority waits before it in the line. Places do not say whether one in memory or one in the log
+     * is older. So the first ones of both lanes must be called up: the older one then has its turn first.
+     */
     boolean isFirst(long place, Line<C> in) {
         Row<C> row = find(place, in);
-        return row == null || row.waiting.isEmpty() || place < row.waiting.first();
+        if (row != null && !row.waiting.isEmpty() && place >= row.waiting.first()) return false;
+        Row<C> beside = find(Place.beside(place), in);
+        if (beside == null || beside.isDone()) return true;
+        return in.calledUp.get(place) != null && !beside.isNextWaiting();
     }
 
     /** Messages that wait in the line in which most do: others may wait in several. */

@@ -30,4 +30,9 @@ public final class Place {
     static int lane(long place) {
         return (int) (place & LANE);
     }
+
+    /** A place in the other lane of the same priority: in the log for one in memory, and in memory for one in the log. */
+    static long beside(long place) {
+        return place ^ 1;
+    }
 }
