@@ -263,4 +263,23 @@ class KeyedQueueTest extends KeyedQueue {
         assertThat(got(first)).containsExactly(2L, 3L);
         assertThat(got(second)).isEmpty();
     }
+
+    @Test
+    void expiredMessagesOfOtherKeysDoNotUseUpCredit() {
+        consume(first, 4);
+        send(1, "abcd");
+        assertThat(got(first)).hasSize(4);
+        consume(second, 10);
+        long expiration = clock.currentTimeMillis() + 50;
+        long sequence = 5;
+        for (String key : List.of("a", "b", "c")) {
+            byte[] mortal = SimulatedClient.message(7, sequence++, new byte[10], true, 4, expiration);
+            producer.send(producer.queue("orders"), SimulatedClient.keyed(key, mortal), code -> {});
+        }
+        send(8, "d");
+        broker.advance(60_000);
+        first.credit(1, 1);
+        broker.run();
+        assertThat(got(first)).containsExactly(8L);
+    }
 }
