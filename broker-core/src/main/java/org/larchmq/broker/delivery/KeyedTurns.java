@@ -53,11 +53,12 @@ final class KeyedTurns implements KeyOrder.Turns {
         return dispatcher.redeliveryRules().keepsOrder(feed.subscription().destination());
     }
 
-    /** It is the turn of a consumer: what waits of its keys is called up, as much as it can take. */
-    void turnOf(Consumer consumer) {
+    /** It is the turn of a consumer: what waits of its keys is called up, as much as it can take. True when more waits. */
+    boolean turnOf(Consumer consumer) {
         hasTurn = true;
-        order.turnOf(consumer);
+        boolean hasMoreKeys = order.turnOf(consumer);
         hasTurn = false;
+        return hasMoreKeys;
     }
 
     // ---- the turn of a message

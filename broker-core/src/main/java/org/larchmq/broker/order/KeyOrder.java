@@ -367,11 +367,14 @@ public final class KeyOrder<C extends Taker> {
         stalled.computeIfAbsent(key.holder, taker -> new ArrayDeque<>()).add(key);
     }
 
-    /** It is the turn of a consumer that can take messages: those of its keys that waited for it are called up. */
-    public void turnOf(C taker) {
-        if (stalled.isEmpty()) return;
+    /**
+     * It is the turn of a consumer that can take messages: those of its keys that waited for it are called up, one for each
+     * message that it may take. Returns whether more keys wait for it.
+     */
+    public boolean turnOf(C taker) {
+        if (stalled.isEmpty()) return false;
         ArrayDeque<Key<C>> waiting = stalled.get(taker);
-        if (waiting == null) return;
+        if (waiting == null) return false;
         for (int left = taker.mayTake(); left > 0 && !waiting.isEmpty(); ) {
             Key<C> key = waiting.poll();
             if (key.stalledFor != taker) continue; // it was free meanwhile
@@ -381,6 +384,7 @@ public final class KeyOrder<C extends Taker> {
             left--;
         }
         if (waiting.isEmpty()) stalled.remove(taker);
+        return !waiting.isEmpty();
     }
 
     /** A consumer gets no more messages. What it holds keeps its keys from others until it is settled or comes back. */
