@@ -282,4 +282,35 @@ class KeyedQueueTest extends KeyedQueue {
         broker.run();
         assertThat(got(first)).containsExactly(8L);
     }
+
+    @Test
+    void unwantedMessagesOfAHotKeyLeaveOthersTheirTurn() {
+        int flags = SimulatedClient.SHARED | SimulatedClient.DURABLE;
+        first.subscribe(1, "prices", "red", flags, "tag = 'red'", 1, reply -> {});
+        publish(1, 2, "red");
+        assertThat(got(first)).containsExactly(1L);
+        second.subscribe(1, "prices", "red", flags, "tag = 'red'", 10, reply -> {});
+        publish(2, 3, "red");
+        for (int from = 3; from < 3_003; from += 500) publish(from, from + 500, "blue");
+        publish(3_003, 3_004, "red");
+        SimulatedClient other = broker.connect();
+        consume(other, 0);
+        send(9_000, ".");
+        List<Long> handedOut = new ArrayList<>();
+        second.onHandedOut = delivery -> handedOut.add(delivery.messageSequence());
+        other.onHandedOut = second.onHandedOut;
+        first.acknowledge(false, reply -> {}, new long[] {1, 1, 1});
+        other.credit(1, 1);
+        broker.run();
+        assertThat(handedOut).containsExactly(2L, 9_000L, 3_003L);
+    }
+
+    private void publish(long from, long to, String colour) {
+        int prices = producer.handle(DestinationKind.TOPIC, "prices");
+        for (long i = from; i < to; i++) {
+            byte[] message = SimulatedClient.message(7, i, new byte[10], true, 4, 0, colour);
+            producer.send(prices, SimulatedClient.keyed("a", message), code -> {});
+        }
+        broker.run();
+    }
 }
