@@ -15,7 +15,7 @@ import org.larchmq.store.io.StoreException;
  * message, and tells it what becomes of each one. Shard thread only.
  */
 final class KeyedTurns implements KeyOrder.Turns {
-    /** Messages of one key that are handed out before others have their turn. */
+    /** Messages of one key that are handed out, or found to be for nobody, before others have their turn. */
     private static final int MOST_FOLLOWERS = 64;
 
     private final Feed feed;
@@ -107,7 +107,8 @@ final class KeyedTurns implements KeyOrder.Turns {
         boolean inMemory = Place.inMemory(given);
         Handout handout = handoutOf(given);
         int count = 0;
-        while (count < MOST_FOLLOWERS && taker.canTake() && !handout.hasReturned()) { // which may be older
+        for (int looked = 0; looked < MOST_FOLLOWERS; looked++) {
+            if (!taker.canTake() || handout.hasReturned()) break; // what was returned may be older
             long place = order.takeFollower(hash, given, handout.next());
             if (place < 0) break;
             long offset = Place.queueOffset(place);
