@@ -15,6 +15,7 @@ import jakarta.jms.JMSSecurityException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -356,5 +357,16 @@ class OutboundTest {
         ManagedConnection other = managed.createManagedConnection(null, null);
         pool.free.addAll(List.of(one, other));
         assertThat(one.getXAResource().isSameRM(other.getXAResource())).isTrue();
+    }
+
+    @Test
+    void aRefusedBodyDoesNotStayInThePool() {
+        send("a");
+        try (JMSContext context = factory.createContext()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("q"));
+            assertThatThrownBy(() -> consumer.receiveBody(byte[].class, 10_000))
+                    .isInstanceOf(MessageFormatRuntimeException.class);
+        }
+        assertThat(received()).isEqualTo("a");
     }
 }
