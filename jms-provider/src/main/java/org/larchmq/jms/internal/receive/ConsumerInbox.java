@@ -170,6 +170,7 @@ public final class ConsumerInbox implements ReturnNotes {
     void putBackCurrent() {
         if (current == null) return;
         buffer.putBack(current);
+        if (!lent) lastSeen = current.sequence() - 1; // or the broker would keep it for the consumer after its close
         current = null;
     }
 
