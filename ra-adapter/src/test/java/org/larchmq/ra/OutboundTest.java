@@ -369,4 +369,23 @@ class OutboundTest {
         }
         assertThat(received()).isEqualTo("a");
     }
+
+    @Test
+    void aProducerOutlivesTheConnectionThatItHasLeft() throws Exception {
+        ManagedConnection left = managed.createManagedConnection(null, null);
+        ManagedConnection next = managed.createManagedConnection(null, null);
+        pool.free.add(next);
+        try (Connection connection = (Connection) left.getConnection(null, null)) {
+            Session session = connection.createSession();
+            MessageProducer producer = session.createProducer(session.createQueue("q"));
+            producer.setPriority(7);
+            producer.setTimeToLive(3_600_000);
+            next.associateConnection(connection);
+            left.destroy();
+            producer.send(session.createTextMessage("a"));
+            assertThat(producer.getPriority()).isEqualTo(7);
+            assertThat(producer.getTimeToLive()).isEqualTo(3_600_000);
+        }
+        assertThat(received()).isEqualTo("a");
+    }
 }
