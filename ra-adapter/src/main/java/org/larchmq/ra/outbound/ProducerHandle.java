@@ -18,6 +18,9 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
     private final Destination destination;
     private ContextSession madeIn;
     private MessageProducer behind;
+    /** Null until one is changed. Kept here, because the pool may have closed the last connection by the next call. */
+    private Settings settings;
+
     private boolean closed;
 
     /** @param destination null for a producer that is told with each message */
@@ -32,19 +35,42 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
         ContextSession now = session.behind();
         if (now == madeIn) return behind;
         MessageProducer made = now.createProducer(destination);
-        if (behind != null) copySettings(behind, made);
+        if (settings != null) settings.applyTo(made);
         madeIn = now;
         behind = made;
         return made;
     }
 
-    private static void copySettings(MessageProducer from, MessageProducer to) throws JMSException {
-        to.setDeliveryMode(from.getDeliveryMode());
-        to.setPriority(from.getPriority());
-        to.setTimeToLive(from.getTimeToLive());
-        to.setDeliveryDelay(from.getDeliveryDelay());
-        to.setDisableMessageID(from.getDisableMessageID());
-        to.setDisableMessageTimestamp(from.getDisableMessageTimestamp());
+    private record Settings(int mode, int priority, long ttlMillis, long delayMillis, boolean noId, boolean noTime) {
+        static Settings of(MessageProducer from) throws JMSException {
+            return new Settings(
+                    from.getDeliveryMode(),
+                    from.getPriority(),
+                    from.getTimeToLive(),
+                    from.getDeliveryDelay(),
+                    from.getDisableMessageID(),
+                    from.getDisableMessageTimestamp());
+        }
+
+        void applyTo(MessageProducer to) throws JMSException {
+            to.setDeliveryMode(mode);
+            to.setPriority(priority);
+            to.setTimeToLive(ttlMillis);
+            to.setDeliveryDelay(delayMillis);
+            to.setDisableMessageID(noId);
+            to.setDisableMessageTimestamp(noTime);
+        }
+    }
+
+    /** A change of one setting. */
+    private interface Change {
+        void of(MessageProducer producer) throws JMSException;
+    }
+
+    private synchronized void change(Change change) throws JMSException {
+        MessageProducer producer = behind();
+        change.of(producer);
+        settings = Settings.of(producer);
     }
 
     @Override
@@ -58,7 +84,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDisableMessageID(boolean value) throws JMSException {
-        behind().setDisableMessageID(value);
+        change(producer -> producer.setDisableMessageID(value));
     }
 
     @Override
@@ -68,7 +94,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDisableMessageTimestamp(boolean value) throws JMSException {
-        behind().setDisableMessageTimestamp(value);
+        change(producer -> producer.setDisableMessageTimestamp(value));
     }
 
     @Override
@@ -78,7 +104,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDeliveryMode(int deliveryMode) throws JMSException {
-        behind().setDeliveryMode(deliveryMode);
+        change(producer -> producer.setDeliveryMode(deliveryMode));
     }
 
     @Override
@@ -88,7 +114,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setPriority(int priority) throws JMSException {
-        behind().setPriority(priority);
+        change(producer -> producer.setPriority(priority));
     }
 
     @Override
@@ -98,7 +124,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setTimeToLive(long timeToLive) throws JMSException {
-        behind().setTimeToLive(timeToLive);
+        change(producer -> producer.setTimeToLive(timeToLive));
     }
 
     @Override
@@ -108,7 +134,7 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
 
     @Override
     public void setDeliveryDelay(long deliveryDelay) throws JMSException {
-        behind().setDeliveryDelay(deliveryDelay);
+        change(producer -> producer.setDeliveryDelay(deliveryDelay));
     }
 
     @Override
