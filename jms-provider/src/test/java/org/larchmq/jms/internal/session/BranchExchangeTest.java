@@ -3,8 +3,11 @@ package org.larchmq.jms.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.jms.MessageConsumer;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -19,6 +22,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Protocol;
 
 /** What the client says for a branch of a distributed transaction, and when it waits for the broker. */
 @Timeout(60)
@@ -143,5 +147,44 @@ class BranchExchangeTest {
         ByteReader start = broker.expect(FrameType.XA_START).body();
         start.skip(Integer.BYTES + Integer.BYTES + 4 + 1 + Long.BYTES); // request, branch, flags, staging number
         assertThat(start.getInt()).isBetween(900_000, 1_000_000);
+    }
+
+    @Test
+    void aRecallGetsNoCreditBeforeTheFollowersAreBack() throws Exception {
+        MessageConsumer consumer = session.createConsumer(session.createQueue("q"));
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.keyed("a", "seen"), Encoded.keyed("a", "follower"));
+        resource.start(new Branch(ID), XAResource.TMNOFLAGS);
+        assertThat(consumer.receive(10_000)).isNotNull();
+        String large = "x".repeat(Protocol.LARGE_MESSAGE_BYTES + 1);
+        session.createProducer(session.createQueue("out")).send(session.createTextMessage(large));
+        long staged = broker.expect(FrameType.SEND_LARGE).body().getLong();
+
+        FutureTask<Void> ended = new FutureTask<>(() -> {
+            resource.end(new Branch(ID), XAResource.TMSUCCESS);
+            return null;
+        });
+        Thread ending = new Thread(ended);
+        ending.start();
+        while (!ended.isDone() && !awaitsStaged(ending)) Thread.onSpinWait(); // bounded by the test's time-out
+        broker.send(out -> {
+            int mark = FrameType.RECALL.begin(out);
+            out.putInt(1);
+            FrameType.end(out, mark);
+        });
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.RETURN)).isFalse();
+
+        broker.confirm(staged, 1);
+        ended.get(10, TimeUnit.SECONDS);
+        commit();
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.XA_END)).isFalse();
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.RETURN)).isFalse();
+        broker.expect(FrameType.CREDIT);
+    }
+
+    /** No frame shows that the end of the work has come so far. */
+    private static boolean awaitsStaged(Thread thread) {
+        return Arrays.stream(thread.getStackTrace()).anyMatch(at -> "awaitStaged".equals(at.getMethodName()));
     }
 }
