@@ -54,7 +54,7 @@ final class Gate {
         return withholding;
     }
 
-    /** The messages go back with the next frames, and new credit may follow. */
+    /** The frames that give the messages back are appended, and new credit may follow. */
     void endWithholding() {
         withholding = false;
     }

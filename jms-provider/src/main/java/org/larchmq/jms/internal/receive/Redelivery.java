@@ -71,7 +71,7 @@ public final class Redelivery {
                 Credits.revoke(route.transport(), credited(), timeoutMillis);
                 acknowledger.flush();
                 alsoGivesBack.run();
-                send(route.transport(), encodeAll(route, isOwnUnit));
+                sendWithCredit(route, encodeAll(route, isOwnUnit));
             });
             if (!done) forgetDelivered(route);
         } finally {
@@ -80,18 +80,56 @@ public final class Redelivery {
         }
     }
 
+    /** Withholds credit until the returns are appended: the answer to a recall must not grant any before them. */
+    private void sendWithCredit(Binding.Route route, ByteWriter returns) throws JMSException {
+        append(route.transport(), returns);
+        ByteWriter credit = encodeCredit(route);
+        append(route.transport(), credit);
+        if (returns.size() + credit.size() > 0) route.transport().outbound().flush();
+    }
+
+    /** Ends the withholding, and encodes the credit that was revoked. Nothing is encoded for a transport that is lost. */
+    private ByteWriter encodeCredit(Binding.Route route) {
+        ByteWriter frames = new ByteWriter(64);
+        lock.lock();
+        try {
+            if (binding.epoch() != route.epoch() || !route.isAttached()) return frames;
+            gate.endWithholding();
+            for (ConsumerInbox consumer : consumers) Credits.renew(consumer, frames);
+            return frames;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
-     * Gives up what has the key (JMSXGroupID) of a message that the application has seen, and encodes that with new credit: when
-     * a branch takes the seen messages over, the others wait at the broker until it is decided. The credit is revoked first,
-     * because a message that is under way would overtake them. Without keys nothing is asked of the broker.
+     * Gives up what has the key (JMSXGroupID) of a message that the application has seen, and encodes that: when a branch takes
+     * the seen messages over, the others wait at the broker until it is decided. The credit is revoked first, because a message
+     * that is under way would overtake them. Without keys nothing is asked of the broker.
+     *
+     * @return whether the session is suspended now; then {@link #followersAreBack} must follow, after the frames are appended
      */
-    public void encodeFollowers(Binding.Route route, ByteWriter out) throws JMSException {
-        if (!hasSeenKeys()) return;
+    public boolean encodeFollowers(Binding.Route route, ByteWriter out) throws JMSException {
+        if (!hasSeenKeys()) return false;
         setSuspended(true);
+        boolean isEncoded = false;
         try {
             List<ConsumerInbox> credited = credited();
             if (!credited.isEmpty()) Credits.revoke(route.transport(), credited, timeoutMillis);
             encodeArrivedFollowers(route, out);
+            isEncoded = true;
+            return true;
+        } finally {
+            if (!isEncoded) setSuspended(false);
+        }
+    }
+
+    /** Grants the credit again that {@link #encodeFollowers} has revoked, and lets the session go on. */
+    public void followersAreBack(Binding.Route route) {
+        try {
+            ByteWriter credit = encodeCredit(route);
+            if (credit.size() == 0) return;
+            route.transport().outbound().appendUrgent(out -> out.putBytes(credit.array(), 0, credit.size()));
         } finally {
             setSuspended(false);
         }
@@ -120,8 +158,6 @@ public final class Redelivery {
                 if (mayGetFollowers(consumer)) back.add(consumer.id(), consumer.lastSeen(), consumer.dropFollowers());
             }
             back.end();
-            gate.endWithholding();
-            for (ConsumerInbox consumer : consumers) Credits.renew(consumer, out);
         } finally {
             lock.unlock();
         }
@@ -153,7 +189,7 @@ public final class Redelivery {
         }
     }
 
-    /** Encodes all messages with the new credit. Nothing is encoded when they have gone back with their transport. */
+    /** Encodes the return of all messages. Nothing is encoded when they have gone back with their transport. */
     private ByteWriter encodeAll(Binding.Route route, boolean isOwnUnit) {
         ByteWriter frames = new ByteWriter(256);
         lock.lock();
@@ -177,8 +213,6 @@ public final class Redelivery {
                 if (consumer.hasMessages()) ready.offer(consumer);
             }
             unseen.end();
-            gate.endWithholding();
-            for (ConsumerInbox consumer : consumers) Credits.renew(consumer, frames);
             consumers.removeClosed();
             return frames;
         } finally {
@@ -314,7 +348,11 @@ public final class Redelivery {
 
     private void send(Transport on, ByteWriter frames) throws JMSException {
         if (frames.size() == 0) return;
-        link.append(on, out -> out.putBytes(frames.array(), 0, frames.size()));
+        append(on, frames);
         on.outbound().flush();
+    }
+
+    private void append(Transport on, ByteWriter frames) throws JMSException {
+        if (frames.size() > 0) link.append(on, out -> out.putBytes(frames.array(), 0, frames.size()));
     }
 }

@@ -120,8 +120,16 @@ public final class BranchWork implements TransactedSends {
         messages.unsent().renewTemporaries(route.transport());
         acknowledgements.clear();
         inbox.encodeUnit(route.epoch(), acknowledgements);
-        collectFollowers(route);
-        inbox.setInBranch(false);
+        boolean isSuspended = collectFollowers(route);
+        try {
+            inbox.setInBranch(false);
+            return tellWhenStaged(route, flags);
+        } finally {
+            if (isSuspended) redelivery.followersAreBack(route);
+        }
+    }
+
+    private HandedOver tellWhenStaged(Binding.Route route, int flags) throws JMSException {
         JMSException notStaged = null;
         try {
             messages.awaitStaged(route.transport());
@@ -132,13 +140,15 @@ public final class BranchWork implements TransactedSends {
         return new HandedOver(route.epoch(), notStaged);
     }
 
-    private void collectFollowers(Binding.Route route) {
+    /** Returns what {@link Redelivery#encodeFollowers} does. */
+    private boolean collectFollowers(Binding.Route route) {
         followers.clear();
         try {
-            redelivery.encodeFollowers(route, followers);
+            return redelivery.encodeFollowers(route, followers);
         } catch (JMSException e) {
             route.transport()
                     .fail(e); // only the end of the connection settles what is under way; the branch ends with it
+            return false;
         }
     }
 
