@@ -190,6 +190,38 @@ class MissingLibraryTest {
         assertThat(heard).isEmpty();
     }
 
+    private void sendWithKey(String text) throws JMSException {
+        Message message = session.createTextMessage(text);
+        message.setStringProperty("JMSXGroupID", "order 1");
+        session.createProducer(queue).send(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.CLIENT_ACKNOWLEDGE, 0})
+    void anUnreadableMessageKeepsItsFollowersFromAReceiver(int mode) throws Exception {
+        sendWithKey(TEXT);
+        sendWithKey("last");
+        Session receiving = without.createSession(mode);
+        MessageConsumer consumer = receiving.createConsumer(orders(receiving));
+        for (int i = 0; i < MAX_DELIVERIES; i++) assertMissing(() -> consumer.receive(20_000));
+        Message last = consumer.receive(20_000);
+        assertThat(text(last)).isEqualTo("last");
+        assertThat(last.getJMSRedelivered()).isFalse();
+    }
+
+    @Test
+    void anUnreadableMessageKeepsItsFollowersFromAListener() throws Exception {
+        sendWithKey(TEXT);
+        sendWithKey("last");
+        LinkedBlockingQueue<Message> heard = new LinkedBlockingQueue<>();
+        without.setExceptionListener(refusal -> {});
+        Session listening = without.createSession(Session.CLIENT_ACKNOWLEDGE);
+        listening.createConsumer(orders(listening)).setMessageListener(heard::add);
+        assertThat(text(heard.poll(20, TimeUnit.SECONDS))).isEqualTo("last");
+        MessageConsumer dead = session.createConsumer(session.createQueue("DLQ"));
+        assertThat(text(dead.receiveNoWait())).as("given up before").isEqualTo(TEXT);
+    }
+
     @Test
     void aSubscriberForWhomNothingIsKeptIsTold() throws Exception {
         Topic topic = session.createTopic("prices");
