@@ -149,7 +149,7 @@ public final class ListenerFeed {
             acknowledger.handedToListener(next, message);
         } else {
             next.setRefusal(unreadable);
-            acknowledger.refused(next, message);
+            check.refuse(next, message);
         }
         ready.runFirst();
         return next;

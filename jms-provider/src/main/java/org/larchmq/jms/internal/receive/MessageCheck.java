@@ -73,6 +73,12 @@ final class MessageCheck {
         return CompressedBody.whyUnreadable(message.frame(), message.at(), maxMessageBytes());
     }
 
+    /** Has a message given back that only this client cannot read. {@link Redelivery#returnFollowers} must follow. */
+    void refuse(ConsumerInbox consumer, Delivered message) {
+        acknowledger.refused(consumer, message);
+        if (consumer.isTracked()) consumer.keys().add(message);
+    }
+
     private int maxMessageBytes() {
         return binding.transport().welcome().maxMessageBytes();
     }

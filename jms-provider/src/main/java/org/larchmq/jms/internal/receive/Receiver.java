@@ -26,9 +26,11 @@ public final class Receiver {
     private final Acknowledger acknowledger;
     private final Announcements announcements;
     private final MessageCheck check;
+    private final Redelivery redelivery;
     private final Clock clock;
 
-    public Receiver(SessionInbox inbox, Expiry expiry) {
+    public Receiver(SessionInbox inbox, Expiry expiry, Redelivery redelivery) {
+        this.redelivery = redelivery;
         InboxState state = inbox.state();
         binding = state.binding();
         lock = state.lock();
@@ -116,7 +118,7 @@ public final class Receiver {
                         message = consumer.next();
                         if (check.givesBack(consumer, message)) message = Delivered.GIVEN_BACK;
                         else unreadable = check.whyUnreadable(message);
-                        if (unreadable != null) acknowledger.refused(consumer, message);
+                        if (unreadable != null) check.refuse(consumer, message);
                         else if (message != Delivered.GIVEN_BACK) flush = handOver(consumer, message, hold);
                     } else if (acknowledger.hasPending() || wantsCredit(consumer)) {
                         flush = true;
@@ -134,7 +136,10 @@ public final class Receiver {
             }
             if (announced != null) announced.outbound().flush();
             if (flush || unreadable != null) acknowledger.flush();
-            if (unreadable != null) throw unreadable;
+            if (unreadable != null) {
+                redelivery.returnFollowers();
+                throw unreadable;
+            }
             if (message != null) return message;
             if (ask) {
                 ask(consumer);

@@ -135,6 +135,20 @@ public final class Redelivery {
         }
     }
 
+    /** Gives back what has the key of a message that was refused here. The refusal must have been flushed. */
+    public void returnFollowers() throws JMSException {
+        Binding.Route route = binding.route();
+        link.unlessLost(route.transport(), () -> {
+            ByteWriter frames = new ByteWriter(64);
+            if (!encodeFollowers(route, frames)) return;
+            try {
+                sendWithCredit(route, frames);
+            } finally {
+                setSuspended(false);
+            }
+        });
+    }
+
     private boolean hasSeenKeys() {
         lock.lock();
         try {

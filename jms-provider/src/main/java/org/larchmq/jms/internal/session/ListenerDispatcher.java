@@ -150,5 +150,6 @@ final class ListenerDispatcher {
         LOG.warn("LMQ611 A message of {} is not handed over: {}", consumer.destination(), refusal.getMessage());
         session.parts().inbox().acknowledger().flush(); // gives the message back
         session.connection().tellExceptionListener(refusal);
+        session.parts().redelivery().returnFollowers();
     }
 }

@@ -51,10 +51,10 @@ final class SessionParts {
         binding = new Binding(connection.link(), first);
         expiry = new Expiry(options.discardExpired(), connection.clock());
         inbox = new SessionInbox(binding, mode);
-        receiver = new Receiver(inbox, expiry);
+        redelivery = new Redelivery(inbox, options.requestTimeoutMillis());
+        receiver = new Receiver(inbox, expiry, redelivery);
         feed = new ListenerFeed(inbox, expiry);
         credits = new Credits(inbox, options.requestTimeoutMillis());
-        redelivery = new Redelivery(inbox, options.requestTimeoutMillis());
         consumers = new OpenConsumers(connection, binding, inbox, credits, feed);
         browsers = new SessionBrowsers(options.closeTimeoutMillis(), connection.clock());
         lent = new LentMessages(inbox);
