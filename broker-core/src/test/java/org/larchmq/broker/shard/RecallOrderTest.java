@@ -68,6 +68,19 @@ class RecallOrderTest extends KeyedQueue {
         assertThat(got(third)).containsExactly(5L);
     }
 
+    @Test
+    void takingBackCreditThatIsUsedUpRecallsNobody() {
+        consume(first, 3);
+        send(1, "abc");
+        consume(second, 1);
+        send(4, "de");
+        assertThat(got(second)).containsExactly(4L);
+        second.drain(1, true, reply -> second.events.add("drained"));
+        broker.run();
+        assertThat(second.events).containsExactly("drained");
+        assertThat(first.events).isEmpty();
+    }
+
     private void beingAsked() {
         consume(first, 3);
         send(1, "...");
