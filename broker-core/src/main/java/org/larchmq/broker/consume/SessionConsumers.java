@@ -224,7 +224,7 @@ public final class SessionConsumers {
             output.doneWhenDelivered(requestId);
             return;
         }
-        drain(consumer, () -> {
+        drain(consumer, takesCreditBack, () -> {
             if (takesCreditBack) consumer.revokeCredit();
             output.doneWhenDelivered(requestId);
         });
@@ -233,21 +233,22 @@ public final class SessionConsumers {
     /**
      * Delivers what a consumer can have now, and then answers. What idle consumers hold unseen is asked for, and not
      * waited for; what waits for a reservation is. A consumer that is itself asked for what it holds gets nothing before it
-     * has answered, and neither does the application before that.
+     * has answered, and neither does the application before that. Nothing is looked for when credit is to be taken back and
+     * none can be used: a client asks for that before each rollback, and others would give back half of their prefetch for it.
      */
-    private void drain(Consumer consumer, Runnable answer) {
+    private void drain(Consumer consumer, boolean takesCreditBack, Runnable answer) {
         if (consumer.isRecalled()) {
-            consumer.whenRecallEnds(waitingDrain(consumer, answer));
+            consumer.whenRecallEnds(waitingDrain(consumer, takesCreditBack, answer));
             return;
         }
-        if (!consumer.isClosed()) {
+        if (!consumer.isClosed() && (consumer.canTake() || !takesCreditBack)) {
             Feed feed = consumer.feed();
             if (feed.lookFor(consumer) && consumer.canTake()) {
-                cycle.later(waitingDrain(consumer, answer));
+                cycle.later(waitingDrain(consumer, takesCreditBack, answer));
                 return;
             }
             if (consumer.canTake() && feed.isReserving()) {
-                cycle.whenCommitted(output, waitingDrain(consumer, answer));
+                cycle.whenCommitted(output, waitingDrain(consumer, takesCreditBack, answer));
                 cycle.schedule();
                 return;
             }
@@ -255,7 +256,7 @@ public final class SessionConsumers {
         answer.run();
     }
 
-    private Runnable waitingDrain(Consumer consumer, Runnable answer) {
+    private Runnable waitingDrain(Consumer consumer, boolean takesCreditBack, Runnable answer) {
         int limit = room.limits.maxConsumersPerConnection() + MOST_DRAINS_BESIDE;
         if (waitingDrains >= limit) {
             throw new ProtocolException(
@@ -266,7 +267,7 @@ public final class SessionConsumers {
         waitingDrains++;
         return () -> {
             waitingDrains--;
-            drain(consumer, answer);
+            drain(consumer, takesCreditBack, answer);
         };
     }
 
