@@ -115,9 +115,7 @@ class OperatingTest {
     void aHandOverOutlastsASlowLastFlush() {
         AtomicBoolean wasSlow = new AtomicBoolean();
         TestMember first = startThree(path -> {
-            boolean isLast = StackWalker.getInstance()
-                    .walk(calls -> calls.anyMatch(call -> call.getClassName().equals(Departure.class.getName())));
-            if (!isLast || !path.contains("commitlog/0") || wasSlow.getAndSet(true)) return;
+            if (!isLastFlush(path) || wasSlow.getAndSet(true)) return;
             new CompletableFuture<>()
                     .completeOnTimeout(null, 1_100, TimeUnit.MILLISECONDS)
                     .join(); // the disk's own time
@@ -128,6 +126,44 @@ class OperatingTest {
             TestMember.await("it hands over", () -> !first.leads());
             assertThat(wasSlow).isTrue();
             assertThat(log.count("LMQ505")).isZero();
+        }
+    }
+
+    private static boolean isLastFlush(String path) {
+        boolean isLast = StackWalker.getInstance()
+                .walk(calls -> calls.anyMatch(call -> call.getClassName().equals(Departure.class.getName())));
+        return isLast && path.contains("commitlog/0");
+    }
+
+    @Test
+    void aHandOverThatOthersHaveTakenHasKeptEverything() throws Exception {
+        startThree();
+        TestMember first = leader();
+        first.decided("upgrade");
+        assertThat(first.leave().get(60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aHandOverThatOutlastsTheLeaseReportsItsLoss() throws Exception {
+        CompletableFuture<Void> stuck = new CompletableFuture<>();
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        TestMember first = startThree(path -> {
+            if (!isLastFlush(path)) return;
+            stuck.complete(null);
+            freed.join();
+        });
+        first.decided("upgrade");
+        try (SaidInLog log = new SaidInLog()) {
+            CompletableFuture<Boolean> kept = first.leave();
+            stuck.get(60, TimeUnit.SECONDS);
+            members.get(1).close(); // nobody follows it when it is done
+            members.get(2).close();
+            first.skipSeconds(10);
+            freed.complete(null);
+            assertThat(kept.get(60, TimeUnit.SECONDS)).isFalse();
+            assertThat(log.count("LMQ504")).isEqualTo(1);
+        } finally {
+            freed.complete(null);
         }
     }
 

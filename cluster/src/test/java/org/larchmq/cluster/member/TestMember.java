@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +40,7 @@ final class TestMember implements Front, AutoCloseable {
             Executors.newSingleThreadExecutor(),
             Executors.newSingleThreadExecutor());
     private final CompletableFuture<String> removed = new CompletableFuture<>();
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final CompletableFuture<Void> joined;
     private final Member member;
     private boolean isClosed;
@@ -141,7 +143,7 @@ final class TestMember implements Front, AutoCloseable {
         return member;
     }
 
-    private static Clock ahead(long millis) {
+    private Clock ahead(long millis) {
         return new Clock() {
             @Override
             public long currentTimeMillis() {
@@ -150,9 +152,14 @@ final class TestMember implements Front, AutoCloseable {
 
             @Override
             public long nanoTime() {
-                return System.nanoTime();
+                return System.nanoTime() + skippedNanos.get();
             }
         };
+    }
+
+    /** Has time pass at once for its leases. */
+    void skipSeconds(int seconds) {
+        skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     }
 
     private final class Loop implements ShardLoop {
@@ -252,6 +259,11 @@ final class TestMember implements Front, AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Begins an orderly stop; the result says whether everything was kept. */
+    CompletableFuture<Boolean> leave() {
+        return member.leave();
     }
 
     /** Ends in order, as a broker does that is told to stop. */
