@@ -8,13 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The orderly end of a leader's time: clients are sent on, what is in memory goes to the log, another broker has all of that,
- * and then it leads. On the shard's loop.
+ * The orderly end of a leader's time: clients are sent on, what is in memory goes to the log, a majority has all of that,
+ * and then another broker leads. On the shard's loop.
  */
 final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
     /** Longer than the quorum waits for the one that is to lead. */
     private static final long LONGEST_MILLIS = 5_000;
+
+    private static final long LOOK_MILLIS = 1;
 
     private final Workplace place;
     private final Life life;
@@ -22,6 +24,8 @@ final class Departure {
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
     private boolean isKeeping;
     private boolean kept;
+    /** Where the log ends with what was in memory. */
+    private long keptUpTo = Long.MAX_VALUE;
 
     /** @param next the one that is to lead; null for nobody, when this broker stops and no other one can */
     Departure(Workplace place, Life life, ReplicaId next) {
@@ -68,6 +72,7 @@ final class Departure {
         ShardRuntime shard = life.shard();
         try {
             kept = shard.keep();
+            keptUpTo = life.replicas().logEnd().offset();
             life.lastWritten();
         } catch (RuntimeException e) {
             LOG.error("LMQ504 What was in this broker's memory could not be kept", e);
@@ -80,7 +85,32 @@ final class Departure {
             left.complete(kept);
             return;
         }
-        life.step(() -> life.quorum().handOver(next, life.now()).ifPresent(this::refused));
+        if (kept) awaitCopies(life.quorum().mark(), life.now());
+        else handOver();
+    }
+
+    private boolean isCopied() {
+        return life.quorum().mark() >= keptUpTo;
+    }
+
+    /**
+     * Stays in office for as long as the others make progress. The quorum alone would wait for one lease, however much there is
+     * to copy.
+     */
+    private void awaitCopies(long seenMark, long seenAtNanos) {
+        if (life.isOver()) return;
+        long mark = life.quorum().mark();
+        long advancedAtNanos = mark > seenMark ? life.now() : seenAtNanos;
+        boolean isStuck = (life.now() - advancedAtNanos) / 1_000_000 >= LONGEST_MILLIS;
+        if (isCopied() || isStuck) handOver();
+        else place.loop().executeLater(() -> awaitCopies(mark, advancedAtNanos), LOOK_MILLIS);
+    }
+
+    private void handOver() {
+        life.step(() -> {
+            life.quorum().handOver(next, life.now()).ifPresent(this::refused);
+            life.quorum().tick(life.now()); // a successor that has everything says nothing more
+        });
         place.loop().executeLater(() -> left.complete(false), LONGEST_MILLIS);
     }
 
@@ -91,8 +121,14 @@ final class Departure {
         place.loop().execute(life::giveUp);
     }
 
-    /** The life of the leader is over. */
+    /** The life of the leader is over. Only what is committed is certain to reach the next one. */
     void over() {
-        left.complete(kept);
+        if (left.isDone()) return;
+        if (!isCopied()) {
+            LOG.error("LMQ504 This broker's time as the leader has ended before a majority had what was in its memory:"
+                    + " non-persistent messages may be lost. Remedy: check the disks and the network, and let"
+                    + " consumers drain such messages before the next hand-over");
+        }
+        left.complete(kept && isCopied());
     }
 }

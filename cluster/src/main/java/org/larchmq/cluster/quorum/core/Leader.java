@@ -251,7 +251,7 @@ final class Leader extends Role {
 
     @Override
     Role tick(long now) {
-        if (now < wakeAt()) return this;
+        if (now < wakeAt()) return leaveIfDue(now);
         followers.forEach((follower, progress) -> answerIfDue(follower, progress, now));
         if (now >= spareAt) spareAt = Long.MAX_VALUE;
         if (now < lookAt) return this;
