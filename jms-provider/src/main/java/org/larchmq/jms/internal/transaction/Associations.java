@@ -21,6 +21,7 @@ public final class Associations {
 
     private final Map<Place, Branch> unprepared = new ConcurrentHashMap<>();
     private final AtomicInteger begun = new AtomicInteger();
+    private final ClusterMembers members = new ClusterMembers();
 
     /** A branch at a broker; a transaction may have the same at another. */
     record Place(UUID storeId, BranchId branch) {}
@@ -32,6 +33,11 @@ public final class Associations {
      * @param joined the other associations, until the broker has answered them
      */
     private record Branch(Association first, XaBranches owner, List<Association> joined) {}
+
+    /** What the connections of this factory have heard of clusters. */
+    ClusterMembers members() {
+        return members;
+    }
 
     void begin(Association first, XaBranches owner) {
         if (begun.incrementAndGet() % CLEANED_EVERY == 0) {

@@ -28,7 +28,8 @@ public final class BranchStore {
         this.associations = associations;
         this.transport = transport;
         this.uri = uri;
-        elsewhere = new XaElsewhere(uri, dialer);
+        elsewhere = new XaElsewhere(uri, dialer, associations.members());
+        associations.members().learn(uri, transport.peer(), transport.welcome());
     }
 
     Transport transport() {

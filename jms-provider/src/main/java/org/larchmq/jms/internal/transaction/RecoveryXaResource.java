@@ -30,7 +30,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
     public RecoveryXaResource(LarchUri uri, Dialer dialer) {
         this.uri = uri;
         broker = uri.brokers().get(0);
-        connections = new XaElsewhere(uri, dialer);
+        connections = new XaElsewhere(uri, dialer, new ClusterMembers());
     }
 
     /**

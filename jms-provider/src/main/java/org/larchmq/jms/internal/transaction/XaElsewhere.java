@@ -1,6 +1,8 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.UUID;
 import javax.transaction.xa.XAException;
 import org.larchmq.jms.internal.closing.Ending;
@@ -18,17 +20,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the brokers of a URI over transports that are made for one request: the broker whose connection is lost, or,
  * when that does not know a branch, the others. Only the store that a branch belongs to can answer for it, so no branch
- * may be called unknown while one of the brokers cannot be asked. Safe from any thread.
+ * may be called unknown while one of the brokers cannot be asked, unless the leader of its cluster has answered for it.
+ * Safe from any thread.
  */
 final class XaElsewhere {
     private static final Logger LOG = LoggerFactory.getLogger(XaElsewhere.class);
 
     private final LarchUri uri;
     private final Dialer dialer;
+    private final ClusterMembers members;
 
-    XaElsewhere(LarchUri uri, Dialer dialer) {
+    XaElsewhere(LarchUri uri, Dialer dialer, ClusterMembers members) {
         this.uri = uri;
         this.dialer = dialer;
+        this.members = members;
     }
 
     /** Asks one broker for all that it knows. */
@@ -40,6 +45,7 @@ final class XaElsewhere {
     <T> T over(LarchUri.Address broker, Link.Work<T> work) throws JMSException {
         Transport made = dial(broker);
         try {
+            members.learn(uri, broker.toString(), made.welcome());
             made.start();
             return work.on(made);
         } finally {
@@ -90,19 +96,21 @@ final class XaElsewhere {
      *
      * @param unknown the answer of the broker that has this store
      * @return the answer of the broker that knows the branch, or {@code unknown} when none does
-     * @throws XAException XAER_RMFAIL when one of them cannot be asked
+     * @throws XAException XAER_RMFAIL when one of them cannot be asked, and is not known to have this store
      */
     Frames.Reply askOthers(UUID storeId, Frames.Reply unknown, Link.Work<Frames.Reply> question) throws XAException {
-        JMSException unreachable = null;
+        Map<LarchUri.Address, JMSException> failures = new LinkedHashMap<>();
         for (LarchUri.Address broker : uri.brokers()) {
             try {
                 Frames.Reply reply = over(broker, on -> has(on, storeId) ? unknown : question.on(on));
                 if (reply.code() != ErrorCode.XA_UNKNOWN) return reply;
             } catch (JMSException e) {
-                unreachable = e;
+                failures.put(broker, e);
             }
         }
-        if (unreachable == null) return unknown;
+        failures.keySet().removeIf(broker -> members.isMember(broker, storeId)); // after all have said what they know
+        if (failures.isEmpty()) return unknown;
+        JMSException unreachable = failures.values().iterator().next();
         throw XaErrors.of(
                 XAException.XAER_RMFAIL,
                 "the broker does not know the branch, and another broker of the URI, which may know it, cannot be asked: "
