@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.quorum.Envelope;
+import org.larchmq.cluster.quorum.LogEnd;
+import org.larchmq.cluster.quorum.Message;
 
 /** Bits of logs go bad while the cluster runs: each replica gets from the others what it has lost. */
 class MendingTest {
@@ -69,5 +72,25 @@ class MendingTest {
         assertThat(replica.quorum.damagedPlaces()).isEqualTo(1);
         for (SimulatedReplica each : cluster.replicas)
             assertThat(((StoredLog) each.log).damage()).isEmpty();
+    }
+
+    @Test
+    void aFetchFromInsideAnEntryCommitsNothing() {
+        writeSome();
+        SimulatedReplica leader = cluster.serving();
+        SimulatedReplica other = cluster.replicas.get((leader.number + 1) % 3);
+        cluster.isolate(leader);
+        cluster.write(leader);
+        cluster.run(10);
+        long mark = leader.quorum.mark();
+        int epoch = leader.quorum.epoch();
+        for (long offset : new long[] {leader.log.endOffset() - 8, leader.log.endOffset() + 8}) {
+            Message.DiskState disk = new Message.DiskState(offset, false, 0);
+            Message fetch = new Message.Fetch(epoch, 1, new LogEnd(epoch, offset), disk, 0, 1 << 20);
+            cluster.deliver(leader, new Envelope(SimulatedCluster.CLUSTER, 0, other.id, leader.id, fetch), 1);
+            cluster.run(10);
+            assertThat(leader.quorum.mark()).isEqualTo(mark);
+        }
+        assertThat(cluster.serving()).isSameAs(leader);
     }
 }
