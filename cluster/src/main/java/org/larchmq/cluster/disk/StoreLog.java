@@ -35,6 +35,7 @@ public final class StoreLog implements QuorumLog {
     private long lastFrom;
     private int lastMaxBytes;
     private long lastWritten;
+    private long falseOffset = -1; // a request that waits is looked at again with every batch
 
     /** The entries that the quorum itself causes: whoever owns the log writes and reads them. */
     public interface OwnEntries {
@@ -135,6 +136,11 @@ public final class StoreLog implements QuorumLog {
     }
 
     @Override
+    public boolean isPlace(long offset) {
+        return log.isPlace(offset);
+    }
+
+    @Override
     public LogEnd endOf(int epoch) {
         EpochEnd end = log.endOf(epoch);
         return end.epoch() < 0 ? new LogEnd(-1, startOffset()) : new LogEnd(end.epoch(), end.endOffset());
@@ -165,13 +171,18 @@ public final class StoreLog implements QuorumLog {
         return lastRead;
     }
 
-    /** Null also when the disk does not return what was written: the followers wait until it is mended. */
+    /**
+     * Null also when the disk does not return what was written: the followers wait until it is mended. An offset inside an
+     * entry is no damage: nobody could mend it, and all later places would wait behind it.
+     */
     private LogRange readOrReport(long from, int maxBytes) {
+        if (from == falseOffset) return null;
         try {
-            return log.read(from, maxBytes);
+            return log.read(from, Math.min(maxBytes, READ_BYTES));
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-            own.damaged(from, from + 1);
+            if (log.isInsideEntry(from)) falseOffset = from;
+            else own.damaged(from, from + 1);
             return null;
         }
     }

@@ -23,6 +23,11 @@ public interface QuorumLog {
     /** The epoch of the entry that ends at an offset; 0 at the beginning of all logs, -1 when that entry is not there. */
     int epochBefore(long offset);
 
+    /** Whether an entry ends at an offset that another replica names. Cheap near the end of the log. */
+    default boolean isPlace(long offset) {
+        return true;
+    }
+
     /** Where the last epoch up to a given one ends; epoch -1 when all that is left is later. */
     LogEnd endOf(int epoch);
 

@@ -68,6 +68,11 @@ final class LogAppender {
         return tail.copy(beginsSegment ? segment.firstEntryOffset() : from, maxBytes);
     }
 
+    /** See {@link TailMemory#hasEntry(long)}. */
+    boolean hasEntryInTail(long offset) {
+        return tail.hasEntry(offset);
+    }
+
     /** Whether anything was appended here, and not copied. */
     boolean hasAppended() {
         return !tail.isEmpty();

@@ -5,6 +5,8 @@ import org.larchmq.store.io.StoreError;
 
 /** Reads whole entries from segment files, as they stand there, and checks each. Owner thread only. */
 final class RangeReader {
+    private static final int SEARCH_BYTES = 64 << 10;
+
     private final SegmentFiles files;
     private final RangeEntries entries;
 
@@ -54,5 +56,35 @@ final class RangeReader {
         }
         if (entries.offset() == first) return null;
         return new LogRange(shape, first, entries.offset(), bytes.limit(entries.position()));
+    }
+
+    /** Whether a segment or an entry starts at an offset, as far as its header tells; true where the log is deleted. */
+    boolean isPlace(long offset) {
+        Segment segment = files.find(offset);
+        if (segment == null || !segment.hasSalt() || offset == segment.baseOffset()) return true;
+        ByteBuffer header = ByteBuffer.allocate(EntryFormat.HEADER_BYTES);
+        return segment.read(header, offset) == EntryFormat.HEADER_BYTES
+                && EntryFormat.isPlausible(header, 0, offset, segment.salt(), segment.endOffset());
+    }
+
+    /** Whether the nearest entry that starts before an offset ends after it. Reads backwards, at most one entry's length. */
+    boolean isInsideEntry(long offset) {
+        Segment segment = files.find(offset);
+        if (segment == null || !segment.hasSalt() || offset <= segment.firstEntryOffset()) return false;
+        if (offset % EntryFormat.ALIGNMENT != 0) return true;
+        long lowest = Math.max(segment.firstEntryOffset(), offset - EntryFormat.LARGEST_ENTRY_BYTES);
+        ByteBuffer window = ByteBuffer.allocate(SEARCH_BYTES + EntryFormat.HEADER_BYTES);
+        for (long last = offset; last >= lowest; last -= SEARCH_BYTES + EntryFormat.ALIGNMENT) {
+            long first = Math.max(lowest, last - SEARCH_BYTES);
+            int count = segment.read(window.clear(), first);
+            for (long start = last; start >= first; start -= EntryFormat.ALIGNMENT) {
+                int at = (int) (start - first);
+                if (at + EntryFormat.HEADER_BYTES > count) continue;
+                if (!EntryFormat.isPlausible(window, at, start, segment.salt(), segment.endOffset())) continue;
+                long end = start + EntryFormat.aligned(window.getInt(at + EntryFormat.SIZE_BYTES));
+                return start < offset && offset < end;
+            }
+        }
+        return false;
     }
 }

@@ -76,6 +76,18 @@ public final class ReplicaLog {
         return epochs.endOf(epoch, endOffset());
     }
 
+    /** Whether a written entry ends at an offset that another replica names. False where the next header went bad. */
+    public boolean isPlace(long offset) {
+        long written = writtenOffset();
+        if (offset >= written) return offset == written;
+        return appender.hasEntryInTail(offset) || reader.isPlace(offset);
+    }
+
+    /** Whether an offset lies inside an entry, so that a failed {@link #read} from there is no sign of damage. */
+    public boolean isInsideEntry(long offset) {
+        return reader.isInsideEntry(offset);
+    }
+
     /** Whether entries of so many bytes find room, with all that must come before them. */
     public boolean hasRoomFor(int bytes) {
         return appender.hasRoomFor(bytes);

@@ -95,11 +95,8 @@ final class TailMemory {
      */
     LogRange copy(long from, int maxBytes) {
         Chunk chunk = find(from);
-        if (chunk == null) return null;
+        if (chunk == null || !hasEntry(chunk, from)) return null; // the offset is another replica's word
         int first = (int) (from - chunk.baseOffset);
-        boolean isEntry = first + EntryFormat.HEADER_BYTES <= chunk.writtenBytes
-                && EntryFormat.isPlausible(chunk.memory, first, from, chunk.segment.salt(), chunk.segment.endOffset());
-        if (!isEntry) return null; // the offset is another replica's word
         int at = first;
         long to = from;
         while (at < chunk.writtenBytes) {
@@ -114,6 +111,18 @@ final class TailMemory {
         ByteBuffer copy = ByteBuffer.allocate(at - first);
         copy.put(0, chunk.memory, first, at - first);
         return new LogRange(SegmentShape.of(chunk.segment), from, to, copy);
+    }
+
+    /** Whether an entry starts at an offset that was written and is still in memory. */
+    boolean hasEntry(long offset) {
+        Chunk chunk = find(offset);
+        return chunk != null && hasEntry(chunk, offset);
+    }
+
+    private static boolean hasEntry(Chunk chunk, long offset) {
+        int at = (int) (offset - chunk.baseOffset);
+        return at + EntryFormat.HEADER_BYTES <= chunk.writtenBytes
+                && EntryFormat.isPlausible(chunk.memory, at, offset, chunk.segment.salt(), chunk.segment.endOffset());
     }
 
     /** Whether nothing was ever appended here. */

@@ -164,7 +164,7 @@ final class Leader extends Role {
     }
 
     private void count(Progress progress, long flushed, long now) {
-        if (!self.rules.countsFlush(progress.isMatched(), progress.isRepairing())) return;
+        if (!self.rules.countsFlush(progress.isMatched(), progress.isRepairing()) || !self.log.isPlace(flushed)) return;
         progress.flushed(Math.min(flushed, self.log.endOffset()), now);
         commit();
     }

@@ -213,6 +213,11 @@ final class StoredLog implements DiskLog {
     }
 
     @Override
+    public boolean isPlace(long offset) {
+        return quorumLog.isPlace(offset);
+    }
+
+    @Override
     public LogEnd endOf(int epoch) {
         return quorumLog.endOf(epoch);
     }
