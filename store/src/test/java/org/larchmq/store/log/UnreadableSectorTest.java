@@ -1,0 +1,113 @@
+package org.larchmq.store.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+
+/** Blocks of the first segment cannot be read until they are written as a whole, as bad sectors are. */
+class UnreadableSectorTest {
+    private static final int BLOCK = 4096, ENTRY_BYTES = 144;
+    private static final CommitLogSettings SETTINGS =
+            new CommitLogSettings(2 << 20, 64 << 10, 1024, 0, 512 << 10, 512, 1024, 4);
+
+    private final SimulatedDisk simulated = new SimulatedDisk(1);
+    private final Disk disk = failing(Disk.class, simulated);
+    private final Set<Long> bad = new TreeSet<>();
+
+    @Test
+    void verifyReadsOnAfterAnUnreadableBlock() {
+        List<Long> offsets = closedLog(200);
+        bad.add(2L * BLOCK);
+        VerifyReport report = LogVerifier.verify(disk, "commitlog");
+        assertThat(report.entries()).isEqualTo(numbersOutside(offsets, 2L * BLOCK).size());
+        assertThat(report.faults())
+                .extracting(VerifyReport.Fault::description)
+                .containsExactly("no valid entry", "the disk cannot read these bytes");
+    }
+
+    @Test
+    void repairGivesUpWhatCannotBeRead() {
+        List<Long> offsets = closedLog(200);
+        bad.add(2L * BLOCK);
+        assertThat(repair().lost()).hasSize(1);
+        assertThat(LogVerifier.verify(disk, "commitlog").faults()).isEmpty();
+        assertThat(recovered()).containsExactlyElementsOf(numbersOutside(offsets, 2L * BLOCK));
+    }
+
+    @Test
+    void repairReplacesAnUnreadableHeader() {
+        List<Long> offsets = closedLog(200);
+        bad.add(0L);
+        repair();
+        assertThat(recovered()).containsExactlyElementsOf(numbersOutside(offsets, 0));
+    }
+
+    @Test
+    void aDiskThatReadsNothingIsNotOverwritten() {
+        closedLog(9000);
+        for (long block = 0; block < 512; block++) bad.add(block * BLOCK);
+        assertThatThrownBy(this::repair).hasMessageContaining("IO_ERROR");
+        bad.clear();
+        assertThat(recovered()).hasSize(9000);
+    }
+
+    private List<Long> closedLog(int messages) {
+        CommitLog log = LogFixture.create(simulated, SETTINGS, SegmentHead.NONE);
+        LogFixture.recover(log, 0);
+        List<Long> offsets = LongStream.range(0, messages)
+                .mapToObj(number -> LogFixture.append(log, number, 100))
+                .toList();
+        log.close();
+        return offsets;
+    }
+
+    private RepairReport repair() {
+        return LogRepair.repair(disk, "commitlog", SETTINGS, 0, lost -> {});
+    }
+
+    private List<Long> recovered() {
+        return LogFixture.recover(LogFixture.create(disk, SETTINGS, SegmentHead.NONE), 0);
+    }
+
+    private static List<Long> numbersOutside(List<Long> offsets, long block) {
+        return LongStream.range(0, offsets.size())
+                .filter(n -> offsets.get((int) n) + ENTRY_BYTES <= block || offsets.get((int) n) >= block + BLOCK)
+                .boxed()
+                .toList();
+    }
+
+    private <T> T failing(Class<T> type, T real) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+            if (real instanceof DiskFile file && args != null && args[0] instanceof ByteBuffer bytes) {
+                touch(file, method.getName().equals("write"), (Long) args[1], bytes.remaining());
+            }
+            try {
+                Object result = method.invoke(real, args);
+                return result instanceof DiskFile opened ? failing(DiskFile.class, opened) : result;
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }));
+    }
+
+    private void touch(DiskFile file, boolean writes, long from, int bytes) {
+        if (!file.path().endsWith(Segment.fileName(0))) return;
+        if (writes) bad.removeIf(block -> from <= block && block + BLOCK <= from + bytes);
+        if (bad.stream().anyMatch(block -> from < block + BLOCK && block < from + bytes)) {
+            throw new StoreException(StoreError.IO_ERROR, file.path(), from, "", null);
+        }
+    }
+}
