@@ -11,7 +11,8 @@ import org.larchmq.store.log.RepairReport.LostRange;
 
 /**
  * Gives up damaged ranges of a log, on an operator's explicit command. Each range is reported and becomes a hole that
- * recovery steps over. Nothing else is changed; a torn tail is left to recovery. The log must not be open.
+ * recovery steps over. Blocks that the disk cannot read are overwritten. Nothing else is changed; a torn tail is left to
+ * recovery. The log must not be open.
  */
 public final class LogRepair {
     private LogRepair() {}
@@ -47,14 +48,33 @@ public final class LogRepair {
         long knownFlushed = Math.max(knownFlushedOffset, closedAt);
         var lost = new ArrayList<LostRange>();
         try (var files = new SegmentFiles(disk, directory, settings.segmentSizeBytes(), Randomness.secure())) {
-            files.load();
+            UnreadableBlocks unreadable = files.loadPastReadErrors();
             var ranges =
                     new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory)).run(knownFlushed);
+            for (UnreadableBlocks.Block block : unreadable.all()) {
+                overwrite(block, files, ranges.damages(), beforeGivingUp.andThen(lost::add));
+            }
             for (DamageScan.Damage damage : ranges.damages()) {
                 giveUp(files, damage, knownFlushedOffset, checksum, beforeGivingUp.andThen(lost::add));
             }
         }
         return new RepairReport(List.copyOf(lost));
+    }
+
+    /** Damage stays damage, and is reported when it becomes a hole. Elsewhere the zeros could pass for a torn tail. */
+    private static void overwrite(
+            UnreadableBlocks.Block block,
+            SegmentFiles files,
+            List<DamageScan.Damage> damages,
+            Consumer<LostRange> lost) {
+        long from = block.physicalOffset();
+        long to = from + block.bytes();
+        if (damages.stream().noneMatch(damage -> damage.from() < to && from < damage.to())) {
+            Segment segment = files.find(from);
+            String path = segment == null ? block.file().path() : segment.path();
+            lost.accept(new LostRange(path, block.filePosition(), from, block.bytes()));
+        }
+        block.overwrite();
     }
 
     private static void giveUp(

@@ -1,6 +1,7 @@
 package org.larchmq.store.log;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.ReadPace;
 
@@ -23,12 +24,14 @@ public final class LogVerifier {
         long closedAt =
                 CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
         try (var files = new SegmentFiles(disk, directory, 0, LogVerifier::noSalt)) {
-            files.load();
+            UnreadableBlocks unreadable = files.loadPastReadErrors();
             var scanner = new LogScanner(EntryChecksum.crc32c(), pace);
             var result = new DamageScan(files, scanner, disk.describe(directory))
                     .run(Math.max(knownFlushedOffset, closedAt));
             var faults = new ArrayList<VerifyReport.Fault>();
             for (DamageScan.Damage damage : result.damages()) faults.add(fault(damage));
+            for (UnreadableBlocks.Block block : unreadable.all()) faults.add(fault(block));
+            faults.sort(Comparator.comparingLong(VerifyReport.Fault::physicalOffset));
             return new VerifyReport(result.entries(), result.validBytes(), result.endOffset(), faults);
         }
     }
@@ -44,5 +47,11 @@ public final class LogVerifier {
                 : damage.headerOnly() ? "the header of the segment file is damaged" : "no valid entry";
         return new VerifyReport.Fault(
                 damage.file(), damage.from() - base, damage.from(), damage.to() - damage.from(), what);
+    }
+
+    private static VerifyReport.Fault fault(UnreadableBlocks.Block block) {
+        String what = "the disk cannot read these bytes";
+        String file = block.file().path();
+        return new VerifyReport.Fault(file, block.filePosition(), block.physicalOffset(), block.bytes(), what);
     }
 }

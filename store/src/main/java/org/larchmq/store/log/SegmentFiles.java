@@ -31,6 +31,8 @@ final class SegmentFiles implements AutoCloseable {
     /** Whether the last deletion may be undone by a loss of power; guarded by this. */
     private boolean retiredInDoubt;
 
+    private UnreadableBlocks unreadable; // null unless read errors are forgiven
+
     /** @param salts gives each segment that is made from now on its salt */
     SegmentFiles(Disk disk, String directory, long segmentSizeBytes, Randomness salts) {
         this.salts = salts;
@@ -60,6 +62,13 @@ final class SegmentFiles implements AutoCloseable {
             throw e;
         }
         segments = found.toArray(NONE);
+    }
+
+    /** As {@link #load}, for verify and repair; returns the blocks that are found unreadable from now on. */
+    UnreadableBlocks loadPastReadErrors() {
+        unreadable = new UnreadableBlocks();
+        load();
+        return unreadable;
     }
 
     /** The log is taken back from an offset on. To be called before the first byte is gone. */
@@ -273,7 +282,7 @@ final class SegmentFiles implements AutoCloseable {
         String path = directory + "/" + Segment.fileName(baseOffset);
         DiskFile file = disk.open(path, false);
         try {
-            return identify(file, path, baseOffset, room);
+            return identify(unreadable == null ? file : unreadable.readPast(file, baseOffset), path, baseOffset, room);
         } catch (RuntimeException e) {
             file.close();
             throw e;
