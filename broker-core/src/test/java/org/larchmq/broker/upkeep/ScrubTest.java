@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.ReadPace;
@@ -179,6 +180,51 @@ class ScrubTest {
         broker = SimulatedBroker.on(disk, clock);
         scrub(broker);
         assertThat(broker.shard.state().schedule().size()).isZero();
+    }
+
+    @Test
+    void aLargeMessageWithALostPartWaitsNoMore() {
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        int orders = client.queue("orders");
+        long before = broker.shard.log().endOffset();
+        for (int i = 1; i <= 2; i++) {
+            client.sendLarge(0, orders, SimulatedClient.message(7, i, new byte[300_000], true, 4, 0), code -> {});
+            broker.run();
+        }
+        client.disconnect();
+        broker.stop();
+        disk.flipBit(FIRST_SEGMENT, (before + 150_000) * 8);
+        repair();
+        broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        assertThat(broker.shard.state().find(false, "orders").unsettledMessages())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aHalfThatRepairGaveUpWaitsNoMore() {
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        List<byte[]> messages = List.of(
+                SimulatedClient.message(7, 1, new byte[100], true, 4, 0),
+                SimulatedClient.message(7, 2, new byte[100], true, 4, 0));
+        client.prepareHalf("shop", client.queue("orders"), messages, reply -> {});
+        broker.run();
+        HalfMessages halves = broker.shard.state().halves();
+        long place = halves.messagesOf(halves.find(7, 1)).get(0).physicalOffset();
+        client.disconnect();
+        broker.stop();
+        disk.flipBit(FIRST_SEGMENT, (place + 70) * 8);
+        repair();
+        broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        assertThat(broker.shard.state().halves().size()).isZero();
+        assertThat(broker.shard.state().destinations().stream()
+                        .mapToLong(Destination::unsettledMessages)
+                        .sum())
+                .as("the whole message, as a dead letter")
+                .isEqualTo(1);
     }
 
     private void repair() {
