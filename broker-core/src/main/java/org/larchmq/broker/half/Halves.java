@@ -86,6 +86,12 @@ public final class Halves {
         return settings;
     }
 
+    /** Makes dead letters of a half that has lost a message, unless it was decided meanwhile. */
+    public void giveUp(Half half) {
+        Half waiting = halves.find(half.producerId(), half.sequence());
+        if (waiting != null) deciding.decide(waiting, HalfOutcome.DEAD_LETTERED, DecidedBy.BROKER);
+    }
+
     /** A session is over. */
     public void ended(Client client) {
         openSessions.remove(number(client));

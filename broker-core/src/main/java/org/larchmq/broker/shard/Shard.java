@@ -195,7 +195,7 @@ public final class Shard {
 
     /** See {@link GivenUpMessages}. */
     void settleGivenUp(NavigableMap<Long, Long> holes) {
-        new GivenUpMessages(core, holes).settle();
+        new GivenUpMessages(core, halves, holes).settle();
     }
 
     /** Where protocols come in. */

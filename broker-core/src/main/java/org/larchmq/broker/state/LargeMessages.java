@@ -44,6 +44,12 @@ public final class LargeMessages implements StatePart {
         return body == null ? 0 : body.logBytes;
     }
 
+    /** Where the message at a place begins in the log: at its first part when it is a large one. */
+    public long beginOf(long physicalOffset) {
+        Body body = bodies.isEmpty() ? null : bodies.get(physicalOffset);
+        return body == null ? physicalOffset : body.firstPart;
+    }
+
     /** Where the last entry stands whose body begins before an offset; -1 for none. A dead letter's is far after its body. */
     public long lastWithBodyBefore(long physicalOffset) {
         for (Map.Entry<Long, Body> each : bodies.descendingMap().entrySet()) {

@@ -1,19 +1,26 @@
 package org.larchmq.broker.upkeep;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled.Cancelled;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
+import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.queue.Row;
 import org.slf4j.Logger;
@@ -29,6 +36,7 @@ public final class GivenUpMessages {
     private static final long AGAIN_WHEN_FULL_MILLIS = 10_000;
 
     private final Foundation shard;
+    private final Halves halves;
     private final NavigableMap<Long, Long> holes;
     private final Deque<Lane> lanes = new ArrayDeque<>();
     private final Row row = new Row();
@@ -36,21 +44,49 @@ public final class GivenUpMessages {
     private long settledInLane;
 
     /** @param holes where each begins and ends in the log */
-    public GivenUpMessages(Foundation shard, NavigableMap<Long, Long> holes) {
+    public GivenUpMessages(Foundation shard, Halves halves, NavigableMap<Long, Long> holes) {
         this.shard = shard;
+        this.halves = halves;
         this.holes = holes;
     }
 
-    /** Looks through everything that waits, once: delayed messages first, since they go to lanes meanwhile. */
+    /** Looks through everything that waits, once: halves and delayed messages first, since they go to lanes meanwhile. */
     public void settle() {
-        cancelDelayed(DelayedPlace.atTime(Long.MIN_VALUE));
+        attempt(() -> giveUp(damagedHalves()));
+    }
+
+    /** In one step, since the order of halves changes between steps. */
+    private Deque<Half> damagedHalves() {
+        HalfMessages waiting = shard.state().halves();
+        Deque<Half> damaged = new ArrayDeque<>();
+        for (int from = 0; from < waiting.size(); from += ROWS_PER_STEP) {
+            for (Half half : waiting.some(from, ROWS_PER_STEP)) {
+                if (waiting.messagesOf(half).stream().anyMatch(each -> isInHole(each.physicalOffset()))) {
+                    damaged.add(half);
+                }
+            }
+        }
+        return damaged;
+    }
+
+    /** Their whole messages stay as dead letters; the lost ones are settled and reported with that queue. */
+    private void giveUp(Deque<Half> damaged) {
+        attempt(() -> {
+            if (damaged.isEmpty()) {
+                cancelDelayed(DelayedPlace.atTime(Long.MIN_VALUE));
+                return;
+            }
+            halves.giveUp(damaged.peek());
+            damaged.remove();
+            giveUp(damaged);
+        });
     }
 
     private void cancelDelayed(DelayedPlace after) {
         attempt(() -> {
             List<DelayedPlace> page = shard.state().schedule().after(after, ROWS_PER_STEP);
             List<Cancelled> lost = page.stream()
-                    .filter(each -> isInHole(each.physicalOffset()))
+                    .filter(each -> isLost(each.physicalOffset(), each.entryBytes()))
                     .map(each -> new Cancelled(each.producerId(), each.sequence(), each.physicalOffset()))
                     .toList();
             if (!lost.isEmpty()) {
@@ -81,6 +117,30 @@ public final class GivenUpMessages {
         return hole != null && physicalOffset < hole.getValue();
     }
 
+    /** Whether a message is in a hole, or a part of its body is. */
+    private boolean isLost(long physicalOffset, int entryBytes) {
+        if (isInHole(physicalOffset)) return true;
+        long begin = shard.state().large().beginOf(physicalOffset);
+        Map.Entry<Long, Long> before = holes.lowerEntry(physicalOffset);
+        boolean isHoleBetween = begin < physicalOffset && before != null && before.getValue() > begin;
+        return isHoleBetween && hasPartInHole(physicalOffset, entryBytes);
+    }
+
+    private boolean hasPartInHole(long physicalOffset, int entryBytes) {
+        ByteBuffer stored;
+        try {
+            stored = shard.log().read(physicalOffset, entryBytes);
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return false; // nobody has given this entry up yet
+        }
+        int at = StoredPayload.messageAt(stored, stored.position());
+        for (int part = 0; part < LargeBody.parts(stored, at); part++) {
+            if (isInHole(LargeBody.physicalOffset(stored, at, part))) return true;
+        }
+        return false;
+    }
+
     private void settleLanes() {
         for (Destination destination : shard.state().destinations()) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
@@ -105,7 +165,7 @@ public final class GivenUpMessages {
         long offset = lane.nextWaiting(nextQueueOffset);
         for (int left = ROWS_PER_STEP; left > 0 && offset < end; left--) {
             lane.logged().read(offset, row);
-            if (isInHole(row.physicalOffset())) lost.add(offset);
+            if (isLost(row.physicalOffset(), row.sizeBytes())) lost.add(offset);
             offset = lane.nextWaiting(offset + 1);
         }
         if (!lost.isEmpty()) shard.cycle().schedule();
