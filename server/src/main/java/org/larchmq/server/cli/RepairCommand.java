@@ -58,12 +58,7 @@ final class RepairCommand implements Callable<Integer> {
                     report(range);
                 };
                 report = LogRepair.repair(
-                        store.disk(),
-                        DataDirectory.COMMIT_LOG,
-                        sizes,
-                        store.checkpointOffset(),
-                        beforeGivingUp,
-                        progress::read);
+                        store.disk(), DataDirectory.COMMIT_LOG, sizes, store.needs(), beforeGivingUp, progress::read);
             }
             conclude(report);
         }

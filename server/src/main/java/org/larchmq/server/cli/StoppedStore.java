@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.larchmq.broker.state.OldestWaiting;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.store.catalog.Catalog;
@@ -13,6 +14,9 @@ import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.NioDisk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.LogNeeds;
+import org.larchmq.store.log.LogVerifier;
+import org.larchmq.store.queue.ConsumeQueueStore;
 
 /**
  * The data directory of a broker that is not running, kept from starting until this is closed. Unlike
@@ -81,15 +85,30 @@ final class StoppedStore implements AutoCloseable {
         }
     }
 
-    /** Everything below had been flushed; 0 when the checkpoint does not say. */
-    long checkpointOffset() {
-        if (!Files.isDirectory(directory.resolve(DataDirectory.CATALOG))) return 0;
+    /** What the checkpoint expects of the log; nothing when there is none that can be read. */
+    LogNeeds needs() {
+        if (!Files.isDirectory(directory.resolve(DataDirectory.CATALOG))) return LogNeeds.flushedTo(0);
         try (Catalog catalog = new Catalog(disk, DataDirectory.CATALOG)) {
-            return catalog.peek().map(CatalogContents::physicalOffset).orElse(0L);
+            return catalog.peek().map(this::needs).orElse(LogNeeds.flushedTo(0));
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_CATALOG) throw e;
-            return 0; // it is derived: the broker rebuilds it
+            return LogNeeds.flushedTo(0); // it is derived: the broker rebuilds it
         }
+    }
+
+    private LogNeeds needs(CatalogContents checkpoint) {
+        long flushed = checkpoint.physicalOffset();
+        if (flushed == 0 || startOffset() == 0) return LogNeeds.flushedTo(flushed);
+        try (ConsumeQueueStore queues = new ConsumeQueueStore(disk, DataDirectory.QUEUES)) {
+            return new LogNeeds(OldestWaiting.before(flushed, checkpoint.records(), queues), flushed);
+        } catch (StoreException e) {
+            return LogNeeds.flushedTo(flushed); // queue pages are derived, too, and must not keep the log from a repair
+        }
+    }
+
+    /** Where the first file of the log begins. */
+    long startOffset() {
+        return LogVerifier.startOffset(disk, DataDirectory.COMMIT_LOG);
     }
 
     @Override

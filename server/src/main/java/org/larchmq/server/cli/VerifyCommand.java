@@ -31,14 +31,13 @@ final class VerifyCommand implements Callable<Integer> {
         try (StoppedStore store = StoppedStore.lockToRead(data.existing())) {
             VerifyReport report;
             try (ReadProgress progress = store.progress()) {
-                report = LogVerifier.verify(
-                        store.disk(), DataDirectory.COMMIT_LOG, store.checkpointOffset(), progress::read);
+                report = LogVerifier.verify(store.disk(), DataDirectory.COMMIT_LOG, store.needs(), progress::read);
             }
-            return report(report, store.isMember());
+            return report(report, store);
         }
     }
 
-    private int report(VerifyReport report, boolean isMember) {
+    private int report(VerifyReport report, StoppedStore store) {
         PrintWriter out = spec.commandLine().getOut();
         for (Fault fault : report.faults()) {
             out.println("damage: %s [file=%s position=%d physicalOffset=%d bytes=%d]"
@@ -50,19 +49,23 @@ final class VerifyCommand implements Callable<Integer> {
                             fault.bytes()));
         }
         out.println("%d entries in %d bytes are valid, up to physicalOffset %d; %s"
-                .formatted(
-                        report.entries(),
-                        report.validBytes(),
-                        report.endOffset(),
-                        verdict(report.faults().size(), isMember)));
+                .formatted(report.entries(), report.validBytes(), report.endOffset(), verdict(report, store)));
         return report.faults().isEmpty() ? ExitCodes.OK : ExitCodes.DAMAGED;
     }
 
-    private String verdict(int faults, boolean isMember) {
+    private String verdict(VerifyReport report, StoppedStore store) {
+        int faults = report.faults().size();
         if (faults == 0) return "no damage";
-        String remedy = isMember
-                ? "start this broker, and the others of its cluster mend its log"
-                : "restore a backup, or accept the loss with: larchmq repair --data " + data.directory();
+        String remedy = remedy(report.faults().get(0), store);
         return faults + (faults == 1 ? " range is" : " ranges are") + " damaged. Remedy: " + remedy;
+    }
+
+    private String remedy(Fault first, StoppedStore store) {
+        if (!store.isMember()) {
+            return "restore a backup, or accept the loss with: larchmq repair --data " + data.directory();
+        }
+        return first.physicalOffset() < store.startOffset()
+                ? "put the oldest files back, or start this broker with an empty disk and run: larchmq cluster replace"
+                : "start this broker, and the others of its cluster mend its log";
     }
 }

@@ -31,11 +31,18 @@ final class DamageScan {
 
     record Result(long entries, long validBytes, long endOffset, List<Damage> damages) {}
 
-    /** Scans everything. Bad bytes are damage below {@code knownFlushed}, and where a later entry says that they were flushed. */
-    Result run(long knownFlushed) {
+    /**
+     * Scans everything. Bad bytes are damage below {@code knownFlushed}, and where a later entry says that they were flushed.
+     *
+     * @param oldestNeeded files are missing when the log begins after this entry
+     */
+    Result run(long oldestNeeded, long knownFlushed) {
         long end = 0;
         flushed = knownFlushed;
         Segment[] segments = files.all();
+        if (segments.length > 0 && oldestNeeded < segments[0].baseOffset()) {
+            addMissing(Math.max(0, oldestNeeded - SegmentHeader.HEADER_BYTES), segments[0].baseOffset());
+        }
         for (int i = 0; i < segments.length; i++) {
             Segment segment = segments[i];
             boolean more = i + 1 < segments.length && hasEntries(segments, i + 1);

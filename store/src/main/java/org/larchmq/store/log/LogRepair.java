@@ -24,38 +24,37 @@ public final class LogRepair {
             CommitLogSettings settings,
             long knownFlushedOffset,
             Consumer<LostRange> beforeGivingUp) {
-        return repair(disk, directory, settings, knownFlushedOffset, beforeGivingUp, ReadPace.NONE);
+        return repair(disk, directory, settings, LogNeeds.flushedTo(knownFlushedOffset), beforeGivingUp, ReadPace.NONE);
     }
 
     /**
      * Repairs a log; durable on return.
      *
-     * @param knownFlushedOffset the offset below which everything had been flushed (the checkpoint's), 0 when unknown
-     * @param beforeGivingUp     is told of each range before it is given up, so that no loss goes unreported; may be
-     *                           told again after a repair that was cut short
-     * @param pace               is called after each read, and may show how far the work has got
+     * @param beforeGivingUp is told of each range before it is given up, so that no loss goes unreported; may be
+     *                       told again after a repair that was cut short
+     * @param pace           is called after each read, and may show how far the work has got
      */
     public static RepairReport repair(
             Disk disk,
             String directory,
             CommitLogSettings settings,
-            long knownFlushedOffset,
+            LogNeeds needs,
             Consumer<LostRange> beforeGivingUp,
             ReadPace pace) {
         EntryChecksum checksum = EntryChecksum.crc32c();
         long closedAt =
                 CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
-        long knownFlushed = Math.max(knownFlushedOffset, closedAt);
+        long knownFlushed = Math.max(needs.flushedOffset(), closedAt);
         var lost = new ArrayList<LostRange>();
         try (var files = new SegmentFiles(disk, directory, settings.segmentSizeBytes(), Randomness.secure())) {
             UnreadableBlocks unreadable = files.loadPastReadErrors();
-            var ranges =
-                    new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory)).run(knownFlushed);
+            var ranges = new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory))
+                    .run(needs.oldestOffset(), knownFlushed);
             for (UnreadableBlocks.Block block : unreadable.all()) {
                 overwrite(block, files, ranges.damages(), beforeGivingUp.andThen(lost::add));
             }
             for (DamageScan.Damage damage : ranges.damages()) {
-                giveUp(files, damage, knownFlushedOffset, checksum, beforeGivingUp.andThen(lost::add));
+                giveUp(files, damage, needs.flushedOffset(), checksum, beforeGivingUp.andThen(lost::add));
             }
         }
         return new RepairReport(List.copyOf(lost));

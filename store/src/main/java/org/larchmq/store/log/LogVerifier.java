@@ -9,25 +9,33 @@ import org.larchmq.store.io.ReadPace;
 public final class LogVerifier {
     private LogVerifier() {}
 
-    /** Verifies a log without pauses; see {@link #verify(Disk, String, long, ReadPace)}. */
+    /** Verifies a log without pauses; see {@link #verify(Disk, String, LogNeeds, ReadPace)}. */
     public static VerifyReport verify(Disk disk, String directory) {
-        return verify(disk, directory, 0, ReadPace.NONE);
+        return verify(disk, directory, LogNeeds.flushedTo(0), ReadPace.NONE);
+    }
+
+    /** Returns where the first segment begins, by the names of the files; 0 when there is none. */
+    public static long startOffset(Disk disk, String directory) {
+        return disk.list(directory).stream()
+                .mapToLong(Segment::baseOffsetOf)
+                .filter(base -> base >= 0)
+                .min()
+                .orElse(0);
     }
 
     /**
      * Verifies a log. When it was closed cleanly, its end is known, and missing entries there are reported, too.
      *
-     * @param knownFlushedOffset the offset below which everything had been flushed (the checkpoint's), 0 when unknown
-     * @param pace               is called after each read, and may show how far the work has got
+     * @param pace is called after each read, and may show how far the work has got
      */
-    public static VerifyReport verify(Disk disk, String directory, long knownFlushedOffset, ReadPace pace) {
+    public static VerifyReport verify(Disk disk, String directory, LogNeeds needs, ReadPace pace) {
         long closedAt =
                 CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
         try (var files = new SegmentFiles(disk, directory, 0, LogVerifier::noSalt)) {
             UnreadableBlocks unreadable = files.loadPastReadErrors();
             var scanner = new LogScanner(EntryChecksum.crc32c(), pace);
             var result = new DamageScan(files, scanner, disk.describe(directory))
-                    .run(Math.max(knownFlushedOffset, closedAt));
+                    .run(needs.oldestOffset(), Math.max(needs.flushedOffset(), closedAt));
             var faults = new ArrayList<VerifyReport.Fault>();
             for (DamageScan.Damage damage : result.damages()) faults.add(fault(damage));
             for (UnreadableBlocks.Block block : unreadable.all()) faults.add(fault(block));
