@@ -32,7 +32,8 @@ class UnreadableSectorTest {
         List<Long> offsets = closedLog(200);
         bad.add(2L * BLOCK);
         VerifyReport report = LogVerifier.verify(disk, "commitlog");
-        assertThat(report.entries()).isEqualTo(numbersOutside(offsets, 2L * BLOCK).size());
+        assertThat(report.entries())
+                .isEqualTo(numbersOutside(offsets, 2L * BLOCK).size());
         assertThat(report.faults())
                 .extracting(VerifyReport.Fault::description)
                 .containsExactly("no valid entry", "the disk cannot read these bytes");
