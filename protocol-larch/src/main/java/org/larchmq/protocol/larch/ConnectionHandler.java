@@ -107,9 +107,9 @@ final class ConnectionHandler extends LastHandler {
         stage = Stage.CLOSED;
         if (handshakeTimeout != null) handshakeTimeout.cancel(false);
         dropLeftOver();
-        clientId.end();
         if (counted) cost.ended(shardSide.share().spentNanos(), endpoint.turns().nowNanos());
         shardSide.endSessionSoon(); // first: a stop ends the sessions of those connections only that it still knows
+        clientId.end();
         if (counted) endpoint.closed(this, connectionId);
         if (isWaiting) endpoint.onShard(() -> endpoint.reception().left(this));
     }
@@ -423,10 +423,11 @@ final class ConnectionHandler extends LastHandler {
     private void end(ByteWriter lastWords) {
         if (stage == Stage.CLOSED) return;
         stage = Stage.CLOSED;
+        shardSide.endSessionSoon();
+        clientId.end(); // after the session, whose subscriptions the next owner wants, and before the client is told
         if (TlsGate.keepsWaiting(context.pipeline())) context.close();
         else write(lastWords).addListener(ChannelFutureListener.CLOSE);
         tasks.executeLater(() -> context.close(), FATAL_MILLIS);
-        shardSide.endSessionSoon();
     }
 
     /** Its client has reconnected: the client id is free at once, whenever the network notices the end. Any thread. */

@@ -34,7 +34,7 @@ class ConnectionHandlerTest {
     private final List<Written> written = new ArrayList<>();
     private final List<RuntimeException> failures = new ArrayList<>();
 
-    private record Written(FrameType type, boolean whileLoggingIn) {}
+    private record Written(FrameType type, boolean whileLoggingIn, String clientId) {}
 
     @AfterEach
     void stop() {
@@ -46,7 +46,7 @@ class ConnectionHandlerTest {
     @Test
     void theLoginHasEndedWhenWelcomeIsWritten() throws Exception {
         shardLoop.submit(() -> receive(hello())).get();
-        assertThat(written).containsExactly(new Written(FrameType.WELCOME, false));
+        assertThat(written).containsExactly(new Written(FrameType.WELCOME, false, "shop"));
     }
 
     @Test
@@ -57,9 +57,17 @@ class ConnectionHandlerTest {
         assertThat(written).extracting(Written::type).containsExactly(FrameType.WELCOME, FrameType.PONG);
     }
 
+    /** The client may connect again at once, and be served by another loop. */
+    @Test
+    void theClientIdIsFreeWhenFatalIsWritten() throws Exception {
+        ByteWriter frames = hello().putInt(0);
+        shardLoop.submit(() -> receive(frames)).get();
+        assertThat(written).last().isEqualTo(new Written(FrameType.FATAL, false, ""));
+    }
+
     private static ByteWriter hello() {
         ByteWriter out = new ByteWriter(256);
-        new Frames.Hello(Protocol.VERSION, Protocol.VERSION, "", "", "", "test", 0, 0, ClientSecret.random())
+        new Frames.Hello(Protocol.VERSION, Protocol.VERSION, "shop", "", "", "test", 0, 0, ClientSecret.random())
                 .encode(out);
         return out;
     }
@@ -86,7 +94,7 @@ class ConnectionHandlerTest {
             @Override
             public void write(ChannelHandlerContext context, Object frame, ChannelPromise promise) {
                 FrameType type = FrameType.of(((ByteBuf) frame).getByte(Integer.BYTES));
-                written.add(new Written(type, connection.isLoggingIn()));
+                written.add(new Written(type, connection.isLoggingIn(), connection.clientId().id()));
                 context.write(frame, promise);
             }
         };
