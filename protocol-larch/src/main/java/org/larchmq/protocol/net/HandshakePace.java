@@ -1,10 +1,10 @@
 package org.larchmq.protocol.net;
 
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import org.larchmq.broker.access.AddressGroup;
 
 /**
  * Bounds the TLS handshakes of an address that do not lead to a login. A handshake costs the broker milliseconds, and a peer that
@@ -21,9 +21,6 @@ final class HandshakePace {
     /** The allowance that logins can save up. */
     static final int LARGEST_ALLOWANCE = 256;
 
-    /** The part of an address that counts: one subscriber of IPv6 has all addresses of a /64. */
-    private static final int PREFIX_BYTES = 8;
-
     /** What has shown that a handshake was worth its time. */
     enum Use {
         /** A broker of a cluster has sent the client on, without knowing who it is. */
@@ -38,7 +35,7 @@ final class HandshakePace {
     }
 
     /** Only addresses whose allowance is not {@link #FREE}. */
-    private final Map<ByteBuffer, Account> accounts = new HashMap<>();
+    private final Map<InetAddress, Account> accounts = new HashMap<>();
 
     private static final class Account {
         /** The newest first: a client must not wait behind a flood that came from its address before it. */
@@ -69,7 +66,7 @@ final class HandshakePace {
 
     /** Forgets a handshake that waits, because its connection has ended. */
     synchronized void withdraw(InetAddress address, Runnable later) {
-        Account account = accounts.get(prefixOf(address));
+        Account account = accounts.get(AddressGroup.of(address));
         if (account != null) account.waiting.removeLastOccurrence(later); // the oldest end first, by their timeout
     }
 
@@ -91,11 +88,6 @@ final class HandshakePace {
     }
 
     private Account accountOf(InetAddress address) {
-        return accounts.computeIfAbsent(prefixOf(address), absent -> new Account());
-    }
-
-    private static ByteBuffer prefixOf(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        return ByteBuffer.wrap(bytes, 0, Math.min(PREFIX_BYTES, bytes.length));
+        return accounts.computeIfAbsent(AddressGroup.of(address), absent -> new Account());
     }
 }
