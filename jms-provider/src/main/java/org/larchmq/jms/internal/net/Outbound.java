@@ -79,7 +79,7 @@ public final class Outbound {
     }
 
     /** Changes whenever something has left. */
-    long writes() {
+    public long writes() {
         return writes;
     }
 

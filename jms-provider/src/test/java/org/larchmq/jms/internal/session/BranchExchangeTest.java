@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.larchmq.jms.internal.net.Flusher;
+import org.larchmq.jms.internal.net.Outbound;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.transaction.Associations;
 import org.larchmq.message.ByteReader;
@@ -181,6 +184,34 @@ class BranchExchangeTest {
         assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.XA_END)).isFalse();
         assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.RETURN)).isFalse();
         broker.expect(FrameType.CREDIT);
+    }
+
+    @Test
+    void renewedCreditLeavesTogetherWithTheCommit() throws Exception {
+        MessageConsumer consumer = session.createConsumer(session.createQueue("q"));
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.keyed("a", "seen"), Encoded.keyed("a", "follower"));
+        resource.start(new Branch(ID), XAResource.TMNOFLAGS);
+        assertThat(consumer.receive(10_000)).isNotNull();
+        session.createProducer(session.createQueue("out")).send(session.createTextMessage("a"));
+        Outbound outbound = session.core().transport().outbound();
+        awaitParkedFlusher();
+        long before = outbound.writes();
+
+        resource.end(new Branch(ID), XAResource.TMSUCCESS);
+        awaitParkedFlusher();
+        assertThat(outbound.writes() - before).as("writes: only the DRAIN").isOne();
+        commit();
+        broker.expect(FrameType.RETURN);
+        assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.XA_COMMIT)).isTrue();
+    }
+
+    /** The announcement of the first message has started that thread. Bounded by the test's time-out. */
+    private void awaitParkedFlusher() {
+        while (broker.clientThreads().stream().map(LockSupport::getBlocker).noneMatch(Flusher.class::isInstance)) {
+            Thread.onSpinWait();
+        }
     }
 
     /** No frame shows that the end of the work has come so far. */
