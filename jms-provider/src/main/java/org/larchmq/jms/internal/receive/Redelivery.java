@@ -6,6 +6,7 @@ import java.util.List;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Delivered;
+import org.larchmq.jms.internal.net.Outbound;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.wire.AckFrame;
@@ -124,12 +125,19 @@ public final class Redelivery {
         }
     }
 
-    /** Grants the credit again that {@link #encodeFollowers} has revoked, and lets the session go on. */
-    public void followersAreBack(Binding.Route route) {
+    /**
+     * Grants the credit again that {@link #encodeFollowers} has revoked, and lets the session go on. The credit leaves with
+     * the followers, or at once if they may have left already.
+     *
+     * @param writesBefore {@link Outbound#writes} before the followers were appended
+     */
+    public void followersAreBack(Binding.Route route, long writesBefore) {
+        Outbound outbound = route.transport().outbound();
         try {
-            ByteWriter credit = encodeCredit(route);
-            if (credit.size() == 0) return;
-            route.transport().outbound().appendUrgent(out -> out.putBytes(credit.array(), 0, credit.size()));
+            append(route.transport(), encodeCredit(route));
+            if (outbound.writes() != writesBefore) outbound.flush();
+        } catch (JMSException e) {
+            LOG.debug("The connection has ended, so its consumers need no credit", e);
         } finally {
             setSuspended(false);
         }

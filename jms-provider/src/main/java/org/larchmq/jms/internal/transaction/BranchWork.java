@@ -121,11 +121,12 @@ public final class BranchWork implements TransactedSends {
         acknowledgements.clear();
         inbox.encodeUnit(route.epoch(), acknowledgements);
         boolean isSuspended = collectFollowers(route);
+        long writesBefore = route.transport().outbound().writes();
         try {
             inbox.setInBranch(false);
             return tellWhenStaged(route, flags);
         } finally {
-            if (isSuspended) redelivery.followersAreBack(route);
+            if (isSuspended) redelivery.followersAreBack(route, writesBefore);
         }
     }
 
