@@ -266,6 +266,22 @@ class KeyedQueueTest extends KeyedQueue {
 
     @Test
     void expiredMessagesOfOtherKeysDoNotUseUpCredit() {
+        holdFourKeysOfWhichThreeHaveExpiredMessages();
+        first.credit(1, 1);
+        broker.run();
+        assertThat(got(first)).containsExactly(8L);
+    }
+
+    @Test
+    void aDrainLooksPastExpiredMessagesOfOtherKeys() {
+        holdFourKeysOfWhichThreeHaveExpiredMessages();
+        first.credit(1, 1);
+        first.drain(1, true);
+        broker.run();
+        assertThat(got(first)).containsExactly(8L);
+    }
+
+    private void holdFourKeysOfWhichThreeHaveExpiredMessages() {
         consume(first, 4);
         send(1, "abcd");
         assertThat(got(first)).hasSize(4);
@@ -278,9 +294,6 @@ class KeyedQueueTest extends KeyedQueue {
         }
         send(8, "d");
         broker.advance(60_000);
-        first.credit(1, 1);
-        broker.run();
-        assertThat(got(first)).containsExactly(8L);
     }
 
     @Test
