@@ -204,7 +204,7 @@ public final class Feed {
         }
         boolean hasMoreKeys = keyed != null && keyed.turnOf(consumer);
         int delivered = consumer.isSelective() ? scan.deliver(consumer, most) : inOrder.deliver(consumer, most);
-        if (hasMoreKeys && delivered == 0) dispatcher.ready(this); // what was called up may be expired or removed
+        if (hasMoreKeys && delivered == 0) inOrder.needsAnotherTurn(); // what was called up may be expired or removed
         hasWorked |= delivered > 0 || scan.hasLooked() || inOrder.hasPassedOver(); // a round of idle ones must end
         return delivered;
     }

@@ -64,9 +64,14 @@ final class InOrder {
         isUsedUp = false;
     }
 
-    /** Whether there may be more to hand out after this turn, which has passed over too much. */
+    /** Whether there may be more to hand out after this turn, which has passed over too much or left keys waiting. */
     boolean isUnfinished() {
         return isUsedUp;
+    }
+
+    /** Keys still wait for a holder that has got nothing in this turn. */
+    void needsAnotherTurn() {
+        isUsedUp = true;
     }
 
     /** Whether a message was passed over in this turn. */
