@@ -18,6 +18,7 @@ class KeyOrderTest implements KeyOrder.Turns {
     private final TreeSet<Long> settled = new TreeSet<>();
     private final Map<Long, Integer> keys = new HashMap<>();
     private int rests;
+    private int timesRoomWasMade;
 
     static final class Worker implements Taker {
         final TreeMap<Long, Integer> holds = new TreeMap<>();
@@ -63,6 +64,10 @@ class KeyOrderTest implements KeyOrder.Turns {
     @Override
     public void restBegins() {
         rests++;
+    }
+
+    public void roomIsMade() {
+        timesRoomWasMade++;
     }
 
     /** The messages 0, 1, 2 … have these keys. */
@@ -272,6 +277,33 @@ class KeyOrderTest implements KeyOrder.Turns {
         order.turnOf(holder);
         assertThat(order.isFull()).isFalse();
         assertThat(ready).containsExactly(Place.of(4, 1, false));
+    }
+
+    @Test
+    void roomIsReportedAlthoughAllThatWaitedIsGone() {
+        Line<Worker> line = fullLineOfRemovedMessages();
+        assertThat(timesRoomWasMade).isZero();
+        order.settled(Place.of(4, 0, false));
+        assertThat(line.calledUp.isEmpty()).isTrue();
+        assertThat(order.passedOver()).isZero();
+        assertThat(timesRoomWasMade).isOne();
+    }
+
+    @Test
+    void roomIsReportedWhenAFullLineEnds() {
+        order.ended(fullLineOfRemovedMessages());
+        assertThat(order.passedOver()).isZero();
+        assertThat(timesRoomWasMade).isOne();
+    }
+
+    /** They wait behind message 0, which is held. */
+    private Line<Worker> fullLineOfRemovedMessages() {
+        messages(7);
+        turnOf(new Worker(1));
+        Line<Worker> line = new Line<>(place -> false);
+        for (int i = 1; i <= KeyOrder.MOST_PASSED_OVER; i++) order.passOver(7, Place.of(4, i, false), line);
+        assertThat(order.isFull()).isTrue();
+        return line;
     }
 
     @Test
