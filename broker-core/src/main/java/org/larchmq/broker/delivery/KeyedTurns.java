@@ -296,4 +296,9 @@ final class KeyedTurns implements KeyOrder.Turns {
     public void restBegins() {
         dispatcher.delayed(feed);
     }
+
+    @Override
+    public void roomIsMade() {
+        feed.consumerReady();
+    }
 }

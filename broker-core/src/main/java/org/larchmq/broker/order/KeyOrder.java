@@ -55,6 +55,9 @@ public final class KeyOrder<C extends Taker> {
 
         /** A back-off has begun: {@link KeyOrder#endRests} is to be called when it has passed. */
         void restBegins();
+
+        /** Messages that stopped at {@link KeyOrder#isFull} need another turn, even if nothing is called up. */
+        void roomIsMade();
     }
 
     public KeyOrder(Turns turns) {
@@ -69,6 +72,7 @@ public final class KeyOrder<C extends Taker> {
 
     /** Nobody is left in a line of consumers that pick. */
     public void ended(Line<C> line) {
+        if (isFull()) turns.roomIsMade();
         for (Key<C> key : line.keys) {
             passedOver -= key.removeRowsOf(line);
             forgetIfIdle(key);
@@ -354,7 +358,7 @@ public final class KeyOrder<C extends Taker> {
 
     private void callUp(Key<C> key, Key.Row<C> row) {
         long place = row.waiting.removeFirst();
-        passedOver--;
+        if (passedOver-- == MOST_PASSED_OVER) turns.roomIsMade();
         if (!row.line.callsUp.test(place)) return;
         row.line.calledUp.put(place, key);
         row.calledUp(place);

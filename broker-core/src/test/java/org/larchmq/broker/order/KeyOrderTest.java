@@ -66,6 +66,7 @@ class KeyOrderTest implements KeyOrder.Turns {
         rests++;
     }
 
+    @Override
     public void roomIsMade() {
         timesRoomWasMade++;
     }
