@@ -59,7 +59,11 @@ final class LocalBranch implements LocalTransaction {
     @Override
     public void commit() throws ResourceException {
         run("commit", take(), xid -> {
-            resource.end(xid, XAResource.TMSUCCESS);
+            try {
+                resource.end(xid, XAResource.TMSUCCESS);
+            } catch (XAException e) {
+                throw rollBackAfter(e, xid);
+            }
             resource.commit(xid, true);
         });
     }
@@ -70,10 +74,21 @@ final class LocalBranch implements LocalTransaction {
             try {
                 resource.end(xid, XAResource.TMFAIL);
             } catch (XAException e) { // a branch that the broker has rolled back is remembered until this rollback
-                if (e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) throw e;
+                boolean isRolledBack = e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
+                if (!isRolledBack) throw rollBackAfter(e, xid);
             }
             resource.rollback(xid);
         });
+    }
+
+    /** Rolls back a branch whose end has failed, since it would keep its connection open. Returns the failure. */
+    private XAException rollBackAfter(XAException failure, Xid xid) {
+        try {
+            resource.rollback(xid);
+        } catch (XAException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
     }
 
     private Xid take() throws ResourceException {
