@@ -273,6 +273,15 @@ class OutboundTest {
     }
 
     @Test
+    void aLostConnectionIsNotMatched() throws Exception {
+        send("a");
+        assertThat(managed.matchManagedConnections(pool.free, null, null)).isNotNull();
+        broker.close();
+        while (managed.getInvalidConnections(pool.free).isEmpty()) Thread.onSpinWait();
+        assertThat(managed.matchManagedConnections(pool.free, null, null)).isNull();
+    }
+
+    @Test
     void aLocalTransactionIsOneOfTheBrokerAlone() throws Exception {
         Connection connection = factory.createConnection();
         Session session = connection.createSession();
