@@ -138,7 +138,7 @@ public class LarchManagedConnectionFactory
     public ManagedConnection matchManagedConnections(Set candidates, Subject subject, ConnectionRequestInfo asked) {
         Login as = login(subject, asked);
         for (Object candidate : candidates) {
-            if (candidate instanceof LarchManagedConnection own && own.isFor(as)) return own;
+            if (candidate instanceof LarchManagedConnection own && own.isFor(as) && own.isAlive()) return own;
         }
         return null;
     }
