@@ -145,6 +145,22 @@ class OperatingTest {
 
     @Test
     void aHandOverThatOutlastsTheLeaseReportsItsLoss() throws Exception {
+        try (SaidInLog log = new SaidInLog()) {
+            assertThat(stopWhileTheOthersGo(false)).isFalse();
+            assertThat(log.count("LMQ504")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aClusterStoppedAtOnceLosesNoPersistentMessage() throws Exception {
+        try (SaidInLog log = new SaidInLog()) {
+            assertThat(stopWhileTheOthersGo(true)).isTrue();
+            assertThat(log.count("LMQ504")).isZero();
+        }
+    }
+
+    /** Returns whether the leader, with one message, says that it has kept everything. */
+    private boolean stopWhileTheOthersGo(boolean persistent) throws Exception {
         CompletableFuture<Void> stuck = new CompletableFuture<>();
         CompletableFuture<Void> freed = new CompletableFuture<>();
         TestMember first = startThree(path -> {
@@ -153,15 +169,15 @@ class OperatingTest {
             freed.join();
         });
         first.decided("upgrade");
-        try (SaidInLog log = new SaidInLog()) {
+        first.send(persistent);
+        try {
             CompletableFuture<Boolean> kept = first.leave();
             stuck.get(60, TimeUnit.SECONDS);
             members.get(1).close(); // nobody follows it when it is done
             members.get(2).close();
             first.skipSeconds(10);
             freed.complete(null);
-            assertThat(kept.get(60, TimeUnit.SECONDS)).isFalse();
-            assertThat(log.count("LMQ504")).isEqualTo(1);
+            return kept.get(60, TimeUnit.SECONDS);
         } finally {
             freed.complete(null);
         }

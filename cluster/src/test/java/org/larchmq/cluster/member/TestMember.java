@@ -20,6 +20,7 @@ import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.store.io.Clock;
@@ -43,6 +44,7 @@ final class TestMember implements Front, AutoCloseable {
     private final AtomicLong skippedNanos = new AtomicLong();
     private final CompletableFuture<Void> joined;
     private final Member member;
+    private volatile ShardRuntime serving;
     private boolean isClosed;
 
     /** What a test may set. */
@@ -261,6 +263,18 @@ final class TestMember implements Front, AutoCloseable {
         }
     }
 
+    /** Has a client send one message to this leader, and go. */
+    void send(boolean persistent) {
+        await("it serves", () -> serving != null);
+        byte[] message = SimulatedClient.message(7, 0, new byte[10], persistent, 4, 0);
+        Runnable sending = () -> {
+            SimulatedClient client = new SimulatedClient(serving.shard(), "", "");
+            client.send(client.queue("orders"), message, code -> {});
+            client.disconnect();
+        };
+        loop.submit(sending).syncUninterruptibly();
+    }
+
     /** Begins an orderly stop; the result says whether everything was kept. */
     CompletableFuture<Boolean> leave() {
         return member.leave();
@@ -296,7 +310,9 @@ final class TestMember implements Front, AutoCloseable {
     // ---- the broker around it
 
     @Override
-    public void serve(ShardRuntime shard, Standing standing) {}
+    public void serve(ShardRuntime shard, Standing standing) {
+        serving = shard;
+    }
 
     @Override
     public void follow(Standing standing) {}
