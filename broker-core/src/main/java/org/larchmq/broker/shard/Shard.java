@@ -294,6 +294,11 @@ public final class Shard {
         log.abandon(new IllegalStateException("another broker leads"));
     }
 
+    /** See {@link CleanStop#mayHaveNonPersistent}. */
+    public boolean mayHaveNonPersistent() {
+        return cleanStop.mayHaveNonPersistent();
+    }
+
     /** Says how far {@link #keep} has got. Any thread. */
     public String stopProgress() {
         return cleanStop.progress();

@@ -17,6 +17,7 @@ import org.larchmq.broker.transaction.Branches;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
+import org.larchmq.store.queue.Row;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class CleanStop {
     private static final Logger LOG = LoggerFactory.getLogger(CleanStop.class);
     private static final long WRITTEN_AT_ONCE_BYTES = 1 << 20;
+    private static final int MOST_ROWS_LOOKED_AT = 100_000;
 
     private final ShardState state;
     private final Journal journal;
@@ -92,6 +94,40 @@ public final class CleanStop {
                 "LMQ109 The log has no room to say that this stop is in order: the next start loses the non-persistent"
                         + " messages that are left, and may flag messages as redelivered that were not delivered."
                         + " Free space on the disk of the data directory before the next stop");
+    }
+
+    /**
+     * After {@link #run}: whether messages may be lost if the next broker does not learn that the stop was clean.
+     * Delayed messages and a long backlog are not searched, and count as such.
+     */
+    public boolean mayHaveNonPersistent() {
+        if (stored > 0 || state.schedule().size() > 0) return true;
+        try {
+            return mayHaveVolatileRow();
+        } catch (StoreException e) {
+            LOG.debug("The queues could not be searched for non-persistent messages", e);
+            return true;
+        }
+    }
+
+    private boolean mayHaveVolatileRow() {
+        Row row = new Row();
+        int rows = 0;
+        for (Destination destination : state.destinations()) {
+            if (!state.isLogged(destination)) continue;
+            for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+                Lane lane = destination.lane(priority);
+                if (lane == null) continue;
+                long end = lane.logged().endOffset();
+                for (long at = lane.nextWaiting(lane.volatileLostBelow()); at < end; at = lane.nextWaiting(at + 1)) {
+                    if (++rows > MOST_ROWS_LOOKED_AT) return true;
+                    if (!lane.logged().hasRow(at)) continue;
+                    lane.logged().read(at, row);
+                    if (ShardState.isVolatile(row.flags())) return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** For the log, any thread. */

@@ -124,11 +124,13 @@ final class Departure {
     /** The life of the leader is over. Only what is committed is certain to reach the next one. */
     void over() {
         if (left.isDone()) return;
-        if (!isCopied()) {
+        // when a whole cluster is stopped, the others may have gone before they had the last entry
+        boolean isLoss = !isCopied() && (!kept || life.shard().shard().mayHaveNonPersistent());
+        if (isLoss) {
             LOG.error("LMQ504 This broker's time as the leader has ended before a majority had what was in its memory:"
                     + " non-persistent messages may be lost. Remedy: check the disks and the network, and let"
                     + " consumers drain such messages before the next hand-over");
         }
-        left.complete(kept && isCopied());
+        left.complete(kept && !isLoss);
     }
 }
