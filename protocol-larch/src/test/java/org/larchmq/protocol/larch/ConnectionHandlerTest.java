@@ -94,7 +94,8 @@ class ConnectionHandlerTest {
             @Override
             public void write(ChannelHandlerContext context, Object frame, ChannelPromise promise) {
                 FrameType type = FrameType.of(((ByteBuf) frame).getByte(Integer.BYTES));
-                written.add(new Written(type, connection.isLoggingIn(), connection.clientId().id()));
+                written.add(new Written(
+                        type, connection.isLoggingIn(), connection.clientId().id()));
                 context.write(frame, promise);
             }
         };
