@@ -28,6 +28,7 @@ class BacklogTest {
     private SimulatedBroker broker;
     private SimulatedClient client;
     private boolean isPersistent = true;
+    private String whenFull = "drop-oldest";
     private int handle;
     private long sequence;
 
@@ -40,7 +41,7 @@ class BacklogTest {
                 disk,
                 clock,
                 false,
-                SimulatedBroker.SETTINGS.with(limit, value).with(DestinationSettings.WHEN_FULL, "drop-oldest"));
+                SimulatedBroker.SETTINGS.with(limit, value).with(DestinationSettings.WHEN_FULL, whenFull));
         client = broker.connect();
         handle = client.handle(kind, "d");
         broker.run();
@@ -199,17 +200,45 @@ class BacklogTest {
         assertThat(afterDropping().unsettledMessages()).isZero();
     }
 
-    @Test
-    void subscriptionsBelowTheirLimitCostNoReads() {
-        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_MESSAGES, "10000");
+    /** Makes 200 subscriptions whose oldest messages lie far apart in the log. */
+    private void subscribeOneAfterTheOther() {
         for (int id = 1; id <= 200; id++) {
             subscribe(id, 0);
             send(1, 100_000);
         }
+    }
+
+    @Test
+    void subscriptionsBelowTheirLimitCostNoReads() {
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_MESSAGES, "10000");
+        subscribeOneAfterTheOther();
         afterDropping();
         long before = disk.reads();
         send(1, 1);
         broker.advance(20);
+        assertThat(disk.reads() - before).isLessThan(10);
+    }
+
+    @Test
+    void droppingByAgeReadsEachOldestMessageOnce() {
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_AGE, "1min");
+        subscribeOneAfterTheOther();
+        afterDropping();
+        long before = disk.reads();
+        send(1, 1);
+        broker.advance(20);
+        assertThat(disk.reads() - before).isLessThan(10);
+    }
+
+    @Test
+    void sendingNearTheAgeLimitReadsEachOldestMessageOnce() {
+        whenFull = "refuse";
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_AGE, "1min");
+        subscribeOneAfterTheOther();
+        broker.advance(55_000);
+        assertThat(send(1, 1)).isOne();
+        long before = disk.reads();
+        assertThat(send(10, 1)).isEqualTo(10);
         assertThat(disk.reads() - before).isLessThan(10);
     }
 }
