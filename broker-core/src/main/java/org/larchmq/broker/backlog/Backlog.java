@@ -98,9 +98,9 @@ public final class Backlog {
                 if (cursor.lowWater() >= meter.end()) continue;
                 itsMessages += cursor.unsettled(meter.end());
                 itsBytes += meter.bytes(cursor, cursor.lowWater(), meter.end());
-                if (limits.hasAge())
-                    ageMillis =
-                            Math.max(ageMillis, meter.read(cursor.lowWater()).ageMillis(nowMillis));
+                if (!limits.hasAge()) continue;
+                LaneMeter.Facts oldest = meter.head(subscription, cursor.lowWater());
+                ageMillis = Math.max(ageMillis, oldest.ageMillis(nowMillis));
             }
             messages = Math.max(messages, itsMessages);
             bytes = Math.max(bytes, itsBytes);

@@ -2,6 +2,7 @@ package org.larchmq.broker.backlog;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +37,9 @@ final class LaneMeter {
     private final Row row = new Row();
     /** By when the places below a key were there: for messages without a timestamp, or with one in the future. */
     private final TreeMap<Long, Long> seenMillis = new TreeMap<>();
+
+    /** The oldest message of each subscription, so that one that stands still costs no further reads. */
+    private final Map<Subscription, Facts> heads = new HashMap<>();
 
     private long measuredEnd;
     private Facts lastRead = new Facts(-1, 0, 0, 0);
@@ -119,7 +123,6 @@ final class LaneMeter {
         if (last != null && (end() == last.getKey() || nowMillis - last.getValue() < periodMillis)) return;
         if (seenMillis.size() == MAX_STRETCHES) seenMillis.pollLastEntry(); // the oldest ones decide
         seenMillis.put(end(), nowMillis);
-        lastRead = new Facts(-1, 0, 0, 0);
     }
 
     private long nextWaiting(long from) {
@@ -138,8 +141,23 @@ final class LaneMeter {
             stretches.set(0, stretches.get(0).and(stretches.remove(1)));
     }
 
+    /** Returns size and time of the oldest message of a subscription, which is read once. */
+    Facts head(Subscription subscription, long queueOffset) {
+        Facts head = heads.get(subscription);
+        if (head == null || head.queueOffset != queueOffset) {
+            head = read(queueOffset);
+            if (head.bytes == 0) return head; // it cannot be read now, and may be mended
+            int subscriptions = lane.destination().subscriptions().size();
+            if (heads.size() > 2 * subscriptions) heads.keySet().removeIf(Subscription::isGone);
+            heads.put(subscription, head);
+        }
+        Map.Entry<Long, Long> seen = seenMillis.higherEntry(queueOffset);
+        if (seen == null || head.sinceMillis > 0 && head.sinceMillis <= seen.getValue()) return head;
+        return new Facts(queueOffset, head.bytes, head.readBytes, seen.getValue());
+    }
+
     /** Reads size and time of a message. One that cannot be read has neither; delivery reports the damage. */
-    Facts read(long queueOffset) {
+    private Facts read(long queueOffset) {
         if (lastRead.queueOffset == queueOffset) return lastRead;
         ByteBuffer stored = inMemory ? fromMemory(queueOffset) : fromLog(queueOffset);
         if (stored == null) return new Facts(queueOffset, 0, 0, 0);
@@ -147,8 +165,6 @@ final class LaneMeter {
         int size = stored.limit() - at;
         long bytes = (long) size + (MessageLayout.isLarge(stored, at) ? LargeBody.bodyBytes(stored, at) : 0);
         long since = Math.max(MessageLayout.timestampMillis(stored, at), MessageLayout.deliveryTimeMillis(stored, at));
-        Map.Entry<Long, Long> seen = seenMillis.higherEntry(queueOffset);
-        if (seen != null && (since <= 0 || since > seen.getValue())) since = seen.getValue();
         lastRead = new Facts(queueOffset, bytes, inMemory ? 0 : size, since);
         return lastRead;
     }

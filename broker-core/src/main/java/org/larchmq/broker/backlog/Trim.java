@@ -61,7 +61,7 @@ final class Trim {
             LaneMeter.Facts oldest = null;
             for (int i = 0; i < heads.length; i++) {
                 if (heads[i] >= meters.get(i).visibleEnd()) continue;
-                LaneMeter.Facts head = meters.get(i).read(heads[i]);
+                LaneMeter.Facts head = meters.get(i).head(subscription, heads[i]);
                 if (oldest != null && head.ageMillis(nowMillis) <= oldest.ageMillis(nowMillis)) continue;
                 oldest = head;
                 oldestLane = i;
