@@ -2,6 +2,8 @@ package org.larchmq.broker.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.message.MessageRef;
@@ -69,5 +71,18 @@ class LaneTest {
         Destination queue = shard.queue("orders");
         shard.store(queue, 4, 1);
         assertThat(queue.lane(4).isBehindUncommitted(keepInMemory(queue))).isFalse();
+    }
+
+    /** A rebuild may find millions of moved messages. What growing arrays leave behind is counted, too. */
+    @Test
+    void aMovedMessageCostsARebuildLittleHeap() {
+        Destination queue = shard.queue("orders");
+        shard.store(queue, 4, 1);
+        Lane lane = queue.lane(4);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        int rows = 100_000;
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (long place = 0; place < rows; place++) lane.addEarly(place, place * 128, 128, 0, 0);
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / rows).isLessThan(64);
     }
 }
