@@ -1,8 +1,6 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.larchmq.store.queue.ConsumeQueue;
 import org.larchmq.store.queue.Row;
@@ -22,9 +20,7 @@ public final class Lane {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private boolean mayExpire;
     private long volatileLostBelow;
-    private TreeMap<Long, EarlyRow> early;
-
-    private record EarlyRow(long physicalOffset, int entryBytes, int tagHash, int flags) {}
+    private EarlyRows early;
 
     Lane(Destination destination, int priority, ConsumeQueue logged, MemoryBudget budget) {
         this.destination = destination;
@@ -115,8 +111,8 @@ public final class Lane {
 
     /** The row of a message that was moved, before the first one that is kept. */
     void addEarly(long queueOffset, long physicalOffset, int entryBytes, int tagHash, int flags) {
-        if (early == null) early = new TreeMap<>();
-        early.put(queueOffset, new EarlyRow(physicalOffset, entryBytes, tagHash, flags));
+        if (early == null) early = new EarlyRows();
+        early.put(queueOffset, physicalOffset, entryBytes, tagHash, flags);
     }
 
     boolean hasEarly() {
@@ -124,21 +120,21 @@ public final class Lane {
     }
 
     void forgetEarlyUnless(LongPredicate waits) {
-        early.keySet().removeIf(queueOffset -> !waits.test(queueOffset));
+        early = early.takeOnly(waits);
     }
 
     /** The places of the early rows, rising. */
-    Set<Long> placesOfEarly() {
-        return early.keySet();
+    Iterable<Long> placesOfEarly() {
+        return () -> early.places().iterator();
     }
 
     /** Puts the early rows before the others, with nothing between. */
     void placeEarly(ConsumeQueue rows) {
         ConsumeQueue later = logged;
-        rows.startAt(early.firstKey());
-        early.forEach((queueOffset, row) -> {
+        rows.startAt(early.places().findFirst().orElseThrow());
+        early.drain((queueOffset, physicalOffset, entryBytes, tagHash, flags) -> {
             rows.skipTo(queueOffset);
-            rows.append(row.physicalOffset, row.entryBytes, row.tagHash, row.flags);
+            rows.append(physicalOffset, entryBytes, tagHash, flags);
         });
         Row row = new Row();
         for (long offset = later.startOffset(); offset < later.endOffset(); offset++) {
