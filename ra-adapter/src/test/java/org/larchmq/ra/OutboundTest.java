@@ -133,6 +133,25 @@ class OutboundTest {
     }
 
     @Test
+    void aSessionIsTransactedOnlyInATransaction() throws Exception {
+        transactions.begin();
+        try (JMSContext context = factory.createContext()) {
+            assertThat(context.getTransacted()).isTrue();
+            assertThat(context.getSessionMode()).isEqualTo(JMSContext.SESSION_TRANSACTED);
+        } finally {
+            transactions.commit();
+        }
+        try (Connection connection = factory.createConnection();
+                Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
+            assertThat(session.getTransacted()).isFalse();
+            assertThat(session.getAcknowledgeMode()).isEqualTo(Session.AUTO_ACKNOWLEDGE);
+            assertThatThrownBy(session::commit).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(session::rollback).isInstanceOf(IllegalStateException.class);
+            session.recover();
+        }
+    }
+
+    @Test
     void theVendorExtensionsWorkThroughHandles() throws Exception {
         transactions.begin();
         try (JMSContext context = factory.createContext()) {
