@@ -5,6 +5,7 @@
  * <ul>
  *   <li>{@link org.larchmq.jms.spi.Contexts}: the simplified API over handles.
  *   <li>{@link org.larchmq.jms.spi.ReusableConnection}: one connection for one user after the other.
+ *   <li>{@link org.larchmq.jms.spi.EnlistableSession}: whether a session is in a transaction of the server now.
  *   <li>{@link org.larchmq.jms.spi.EndpointListener}: messages for the endpoints of a server, through
  *       {@code createConnectionConsumer}. {@code LarchConnectionFactory.setPrefetch} keeps the messages that wait in
  *       this server to what its pool of sessions can process; closing a session waits for its endpoint.

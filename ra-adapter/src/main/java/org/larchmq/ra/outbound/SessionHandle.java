@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.larchmq.jms.spi.ContextSession;
+import org.larchmq.jms.spi.EnlistableSession;
 
 /** The session that an application holds. Its calls go to the session of the managed connection that it has now. */
 final class SessionHandle implements QueueSession, TopicSession, ContextSession {
@@ -260,14 +261,15 @@ final class SessionHandle implements QueueSession, TopicSession, ContextSession 
 
     // Acknowledging, transactions.
 
+    /** True only in a transaction of the server; outside, messages are acknowledged automatically (section 12.3). */
     @Override
     public boolean getTransacted() throws JMSException {
-        return behind().getTransacted();
+        return ((EnlistableSession) behind()).isEnlisted();
     }
 
     @Override
     public int getAcknowledgeMode() throws JMSException {
-        return behind().getAcknowledgeMode();
+        return getTransacted() ? SESSION_TRANSACTED : AUTO_ACKNOWLEDGE;
     }
 
     @Override
@@ -275,19 +277,28 @@ final class SessionHandle implements QueueSession, TopicSession, ContextSession 
         behind().acknowledge();
     }
 
+    /** Has nothing to do outside a transaction, since each message is acknowledged when it is received. */
     @Override
     public void recover() throws JMSException {
-        behind().recover();
+        if (getTransacted()) behind().recover();
     }
 
     @Override
     public void commit() throws JMSException {
+        checkTransacted("commit()");
         behind().commit();
     }
 
     @Override
     public void rollback() throws JMSException {
+        checkTransacted("rollback()");
         behind().rollback();
+    }
+
+    private void checkTransacted(String call) throws JMSException {
+        if (getTransacted()) return;
+        throw new IllegalStateException(call + " needs a transacted session, and this one sends and acknowledges at"
+                + " once; begin and end a transaction of the server instead");
     }
 
     // For servers.

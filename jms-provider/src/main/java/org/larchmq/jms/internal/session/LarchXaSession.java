@@ -10,12 +10,13 @@ import javax.transaction.xa.XAResource;
 import org.larchmq.jms.destination.TemporaryOwner;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.transaction.SessionXaResource;
+import org.larchmq.jms.spi.EnlistableSession;
 
 /**
  * A session that a transaction manager makes part of its transactions, through {@link #getXAResource}. Outside of them
  * it acknowledges automatically and sends at once.
  */
-public final class LarchXaSession extends LarchSession implements XAQueueSession, XATopicSession {
+public final class LarchXaSession extends LarchSession implements XAQueueSession, XATopicSession, EnlistableSession {
     private final SessionXaResource resource;
 
     LarchXaSession(SessionCore core, TemporaryOwner owner, SessionXaResource resource) {
@@ -46,6 +47,12 @@ public final class LarchXaSession extends LarchSession implements XAQueueSession
     public TopicSession getTopicSession() throws JMSException {
         core().checkOpen();
         return this;
+    }
+
+    @Override
+    public boolean isEnlisted() throws JMSException {
+        core().checkOpen();
+        return core().parts().branchWork().isWorking();
     }
 
     @Override
