@@ -55,6 +55,17 @@ class AuditFileTest {
     }
 
     @Test
+    void aFloodFromOneIpv6NetworkHidesNoOtherRefusal() {
+        for (int i = 0; i < 1_000; i++) {
+            audit.record(AuditEvent.refused(new Caller("u", "2001:db8::" + i, "tls", false), AuditEvent.LOGIN, "", ""));
+        }
+        audit.record(AuditEvent.refused(ALICE, AuditEvent.LOGIN, "", ""));
+        audit.flush();
+        assertThat(audit.newest("2001:db8::", 0, 500)).hasSize(20);
+        assertThat(audit.newest("alice", 0, 500)).hasSize(1);
+    }
+
+    @Test
     void theFilesAreBoundedAndReadFromTheNewestLineBack() throws Exception {
         for (int i = 0; i < 600; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "u" + i, ""));
         SecuredBroker.await(() -> !audit.newest("u599", 0, 1).isEmpty());
