@@ -24,7 +24,7 @@ public final class AddressGroup {
     }
 
     /** Names the group of a caller's address, which may have brackets and a zone. Any other text is a group of its own. */
-    static String of(Caller caller) {
+    public static String of(Caller caller) {
         String address = caller.address();
         if (!address.contains(":")) return address;
         String literal = "[" + address.replaceAll("[\\[\\]]|%.*", "") + "]"; // in brackets it is never looked up

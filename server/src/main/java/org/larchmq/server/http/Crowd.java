@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.larchmq.broker.access.AddressGroup;
 
 /**
  * Bounds the open connections by making room for each new one: the address with the most loses the one that was quiet for longest.
- * An address has no fixed share, since all users of a proxy come from one. Any thread.
+ * An address has no fixed share, since all users of a proxy come from one. An {@link AddressGroup} counts as one address.
+ * Any thread.
  */
 final class Crowd implements Connection.Listener {
     private final int most;
@@ -30,7 +32,7 @@ final class Crowd implements Connection.Listener {
     public void onOpened(Connection connection) {
         if (connection instanceof SslConnection) return; // TLS has HTTP inside
         if (!(connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress from)) return; // closed
-        Connection surplus = add(connection, from.getAddress());
+        Connection surplus = add(connection, AddressGroup.of(from.getAddress()));
         if (surplus != null) surplus.getEndPoint().close();
     }
 

@@ -14,6 +14,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.larchmq.broker.access.AddressGroup;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.NamePattern;
 import org.larchmq.broker.settings.TlsSettings;
@@ -140,7 +141,8 @@ final class Routes extends Handler.Abstract {
 
     /** Bounds the threads that wait for a password to be checked, since closing their connections does not end them. */
     private void admitLogin(Asked asked) throws InterruptedException {
-        logins.take(asked.request(), "the address " + asked.stranger().address());
+        String group = AddressGroup.of(asked.stranger());
+        logins.take(asked.request(), group.contains(":") ? "the network " + group + "/64" : "the address " + group);
     }
 
     private Reply logIn(Asked asked) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.access.AddressGroup;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 
@@ -38,7 +39,7 @@ final class AuditRate {
         Caller caller = event.caller();
         boolean isStranger = isRefusal && event.action().equals(AuditEvent.LOGIN); // who can claim any name
         List<String> source = List.of(
-                caller.address(),
+                AddressGroup.of(caller),
                 isStranger ? "" : caller.user(),
                 event.action(),
                 event.result().name());
