@@ -50,11 +50,16 @@ class OneMessageTest {
 
     @Test
     void anotherMessageAtThePlaceIsLeftAlone() throws IOException {
-        for (String verb : List.of("show", "delete", "move", "copy", "redrive")) {
+        for (String verb : List.of("show", "body", "delete", "move", "copy", "redrive")) {
             assertThatThrownBy(() -> call(verb, old)).hasMessageContaining("another message is at 4L0");
         }
         assertThat(broker.unsettled("orders")).isEqualTo(1);
         assertThat(broker.unsettled("archive")).isZero();
+    }
+
+    @Test
+    void theBodyThatIsMeantIsDownloaded() throws IOException {
+        assertThat(call("body", current)).containsEntry("base64", "b3JkZXI=");
     }
 
     @Test
