@@ -853,6 +853,13 @@ paths:
           description: One message, by the place that browse shows.
           type: string
           maxLength: 8192
+      - name: id
+        in: query
+        required: false
+        schema:
+          description: With a place, the JMSMessageID that must be there. Another message is refused.
+          type: string
+          maxLength: 8192
       - name: part
         in: query
         required: false

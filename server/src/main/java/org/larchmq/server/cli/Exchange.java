@@ -113,6 +113,7 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
         for (int part = 0; left > 0; part++) {
             next.put("part", part);
             Map<String, Object> answer = client.call("message body", next);
+            next.put("id", answer.get("id")); // the further parts must be of the same message
             byte[] bytes = Base64.getDecoder().decode((String) answer.get("base64"));
             left = (part == 0 ? (Long) answer.get("bodyBytes") : left) - bytes.length;
             to.write(bytes);

@@ -83,7 +83,7 @@ public final class MessageOperations {
                         .answers(MessageDetails.class, MessageOperations::show),
                 revealing("message body", "Download the body of a message.")
                         .on(QUEUE, Permission.BROWSE)
-                        .with(PLACE, PART)
+                        .with(PLACE, ID, PART)
                         .answers(BodyPart.class, MessageOperations::body),
                 changing("message send", "Send a persistent text message.")
                         .on(DESTINATION, Permission.SEND)

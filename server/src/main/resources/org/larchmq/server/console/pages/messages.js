@@ -127,8 +127,7 @@ async function download(queue, {id, place, bodyBytes}, progress) {
   const parts = [];
   for (let read = 0; read < bodyBytes; read += parts.at(-1).length) {
     progress(Math.floor(100 * read / bodyBytes));
-    const part = await get('message body', {queue, place, part: parts.length});
-    if (part.id !== id) throw {message: 'the message has left the queue', remedy: 'browse the queue again'};
+    const part = await get('message body', {queue, place, id, part: parts.length});
     parts.push(bytesOf(part.base64));
   }
   // This type keeps browsers from rendering what a sender has written.
