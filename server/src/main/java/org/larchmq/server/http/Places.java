@@ -1,7 +1,6 @@
 package org.larchmq.server.http;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Request;
@@ -17,11 +16,12 @@ final class Places {
     private static final int BELOW_ADMIN = 24;
     private static final int WITHOUT_ROLE = 16;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration PATIENCE_BEYOND_SHARE = Duration.ofMillis(500);
 
     private final Bound all = new Bound(ALL, "other requests");
     private final Bound belowAdmin = new Bound(BELOW_ADMIN, "requests of users without the role 'admin'");
     private final Bound withoutRole = new Bound(WITHOUT_ROLE, "requests of users without a console role");
-    private final Map<String, Integer> taken = new ConcurrentHashMap<>();
+    private final Shares shares = new Shares(PATIENCE_BEYOND_SHARE);
 
     private record Bound(Semaphore free, String whenFull) {
         Bound(int most, String what) {
@@ -48,20 +48,15 @@ final class Places {
     /** Takes one of the places that a role may use; see {@link #take(Request, String)}. */
     void take(Request request, String who, ConsoleRole role) throws InterruptedException {
         int share = (role == ConsoleRole.NONE ? WITHOUT_ROLE : ALL) / 2;
-        if (taken.merge(who, 1, Integer::sum) > share) {
-            leave(who);
+        if (!shares.enter(who, share)) {
             throw AdminError.TOO_MANY.because(
                     who + " has " + share + " other requests under way", "wait for their answers");
         }
-        Request.addCompletionListener(request, failure -> leave(who));
+        Request.addCompletionListener(request, failure -> shares.leave(who));
         long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
         // the narrowest bound first, so that a waiting request holds nothing that a higher role needs
         if (role == ConsoleRole.NONE) withoutRole.enter(request, deadlineNanos);
         if (role != ConsoleRole.ADMIN) belowAdmin.enter(request, deadlineNanos);
         all.enter(request, deadlineNanos);
-    }
-
-    private void leave(String who) {
-        taken.compute(who, (same, count) -> count == 1 ? null : count - 1);
     }
 }
