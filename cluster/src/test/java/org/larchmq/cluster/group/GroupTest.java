@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jgroups.BytesMessage;
 import org.jgroups.Message;
+import org.jgroups.NioMessage;
 import org.jgroups.ObjectMessage;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
@@ -72,7 +75,11 @@ class GroupTest {
     }
 
     private static Message throughBytes(Object payload) throws Exception {
-        var bytes = Util.messageToBuffer(new ObjectMessage(null, payload));
+        return received(new ObjectMessage(null, payload));
+    }
+
+    private static Message received(Message sent) throws Exception {
+        var bytes = Util.messageToBuffer(sent);
         return Util.messageFromBuffer(bytes.getArray(), bytes.getOffset(), bytes.getLength());
     }
 
@@ -80,5 +87,16 @@ class GroupTest {
     void aLongFrameIsRefusedUnread() {
         assertThatThrownBy(() -> new GuardedTransport().receive(null, null, 1 << 30))
                 .isInstanceOf(IOException.class);
+    }
+
+    /** JGroups asks whatever has the header of a request to send again for its object. */
+    @Test
+    void noOtherTypeOfMessageYieldsASerializedObject() throws Exception {
+        new GuardedTransport();
+        Object payload = new ArrayList<>(List.of("gadget"));
+        Object read = received(new BytesMessage(null, payload)).getObject();
+        assertThat(read).isInstanceOf(byte[].class);
+        assertThatThrownBy(() -> received(new NioMessage(null, ByteBuffer.allocate(1))))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }
