@@ -3,6 +3,7 @@ package org.larchmq.cluster.group;
 import java.io.DataInput;
 import java.io.IOException;
 import org.jgroups.Address;
+import org.jgroups.BytesMessage;
 import org.jgroups.Message;
 import org.jgroups.MessageFactory;
 import org.jgroups.ObjectMessage;
@@ -33,7 +34,20 @@ final class GuardedTransport extends TCP {
     /** Reaches JGroups' table of message types, of which a process has only one. */
     private static final class Messages extends MessageFactory {
         static void restrict() {
+            for (int type = 0; type < creators.length; type++) {
+                if (type != Message.EMPTY_MSG) creators[type] = null;
+            }
+            creators[Message.BYTES_MSG] = PlainBytes::new;
             creators[Message.OBJ_MSG] = RetransmissionRequest::new;
+        }
+    }
+
+    /** JGroups would deserialize bytes that a peer flags as an object. These protocols flag none. */
+    private static final class PlainBytes extends BytesMessage {
+        @Override
+        public void readPayload(DataInput in) throws IOException {
+            clearFlag(Message.Flag.SERIALIZED);
+            super.readPayload(in);
         }
     }
 
