@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jgroups.BytesMessage;
+import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.NioMessage;
 import org.jgroups.ObjectMessage;
+import org.jgroups.protocols.AuthHeader;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
@@ -98,5 +100,23 @@ class GroupTest {
         assertThat(read).isInstanceOf(byte[].class);
         assertThatThrownBy(() -> received(new NioMessage(null, ByteBuffer.allocate(1))))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** This header creates a token of any class that it names. */
+    @Test
+    void headersOfOtherProtocolsAreNotRead() {
+        new GuardedTransport();
+        Message message = new BytesMessage(null, new byte[1]).putHeader((short) 1, new AuthHeader());
+        assertThatThrownBy(() -> received(message)).isInstanceOf(ClassNotFoundException.class);
+    }
+
+    /** They would run operations for anybody who sends a datagram. */
+    @Test
+    void theDiagnosticsOfJGroupsAreOff() throws Exception {
+        Protocols protocols = new Protocols(GroupSettings.DEFAULT, "127.0.0.1", "127.0.0.1", null);
+        try (JChannel channel = new JChannel(protocols.stack())) {
+            var transport = channel.getProtocolStack().getTransport();
+            assertThat(transport.getDiagnosticsHandler().isEnabled()).isFalse();
+        }
     }
 }
