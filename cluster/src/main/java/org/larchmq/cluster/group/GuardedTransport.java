@@ -17,6 +17,7 @@ final class GuardedTransport extends TCP {
 
     static {
         Messages.restrict();
+        KnownHeaders.restrict();
     }
 
     GuardedTransport() {

@@ -26,7 +26,7 @@ import org.larchmq.cluster.link.MutualTls;
  * @param tls null for none
  */
 record Protocols(GroupSettings settings, String boundHost, String advertisedHost, MutualTls tls) {
-    /** Returns new protocols, from the transport up. Times are in milliseconds. */
+    /** Returns new protocols, from the transport up. Times are in milliseconds. {@link KnownHeaders} lists their headers. */
     List<Protocol> stack() throws IOException, SQLException {
         return List.of(
                 transport(),
