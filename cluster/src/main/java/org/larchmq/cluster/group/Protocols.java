@@ -46,7 +46,7 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
         tcp.setExternalAddr(InetAddress.getByName(advertisedHost));
         tcp.setBindPort(settings.port());
         tcp.setPortRange(0);
-        tcp.setPeerAddrReadTimeout(3_000); // includes the TLS handshake
+        tcp.setPeerAddrReadTimeout(3_000);
         tcp.enableSuspectEvents(true);
         tcp.getThreadPool().setMaxThreads(16);
         if (tls != null) tcp.setSocketFactory(new TlsSockets(tls));

@@ -3,12 +3,19 @@ package org.larchmq.cluster.group;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
 import org.larchmq.cluster.link.MutualTls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes the two kinds of sockets that JGroups' TCP asks for, each connection with the certificate that is current then. */
 final class TlsSockets extends DefaultSocketFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+    /** JGroups has no limit of its own, and sends the heartbeats to all members on the thread that waits. */
+    private static final int HANDSHAKE_SILENCE_MILLIS = 3_000;
+
     private final MutualTls tls;
 
     TlsSockets(MutualTls tls) {
@@ -18,22 +25,23 @@ final class TlsSockets extends DefaultSocketFactory {
 
     @Override
     public Socket createSocket(String service) throws IOException {
-        return mutual(tls.context().getSocketFactory().createSocket());
+        SSLSocket socket = (SSLSocket) tls.context().getSocketFactory().createSocket();
+        socket.setSSLParameters(MutualTls.parameters());
+        socket.setSoTimeout(HANDSHAKE_SILENCE_MILLIS);
+        socket.addHandshakeCompletedListener(completed -> permitSilence(socket));
+        return socket;
+    }
+
+    private static void permitSilence(Socket socket) {
+        try {
+            socket.setSoTimeout(0);
+        } catch (SocketException e) {
+            LOG.debug("A connection of JGroups has ended with its handshake", e);
+        }
     }
 
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
-        return new ServerSocket() {
-            @Override
-            public Socket accept() throws IOException {
-                Socket plain = super.accept();
-                return mutual(tls.context().getSocketFactory().createSocket(plain, null, true));
-            }
-        };
-    }
-
-    private static Socket mutual(Socket socket) {
-        ((SSLSocket) socket).setSSLParameters(MutualTls.parameters());
-        return socket;
+        return new TlsListener(tls);
     }
 }
