@@ -1,5 +1,7 @@
 package org.larchmq.cluster.member;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -44,5 +46,15 @@ class DiscoveryTest {
         TestMember first = members.start(Options.first(), Extras.NONE);
         members.start(Options.joining(first), with(GroupSettings.DEFAULT, true));
         first.awaitStatus("replicas=2");
+    }
+
+    @Test
+    void aPasswordInTheUrlStaysOutOfTheWarning() {
+        var broken = new GroupSettings(0, "jdbc:nothing://db/mq?password=confidential", "", Password.NONE);
+        try (SaidInLog log = new SaidInLog()) {
+            members.start(Options.first(), with(broken, true));
+            log.await("LMQ518", "No suitable driver", "jdbc:nothing:");
+            assertThat(log.count("confidential")).isZero();
+        }
     }
 }
