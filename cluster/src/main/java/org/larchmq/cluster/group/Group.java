@@ -82,7 +82,7 @@ public final class Group implements AutoCloseable {
             LOG.warn(
                     "LMQ518 JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
                             + " cluster.groupPort and cluster.discovery",
-                    e.toString());
+                    protocols.settings().withoutUrl(e.toString()));
         }
     }
 

@@ -32,4 +32,9 @@ public record GroupSettings(int port, String discovery, String user, Password pa
     public boolean findsOthers() {
         return !discovery.equals(SEEDS);
     }
+
+    /** Returns a text with the JDBC URL cut after its driver, since the rest may have a password. */
+    String withoutUrl(String text) {
+        return text.replace(discovery, discovery.replaceFirst("^(jdbc:\\w*:?).*", "$1..."));
+    }
 }
