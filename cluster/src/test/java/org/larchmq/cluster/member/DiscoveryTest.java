@@ -2,6 +2,11 @@ package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Properties;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -55,6 +60,24 @@ class DiscoveryTest {
             members.start(Options.first(), with(broken, true));
             log.await("LMQ518", "No suitable driver", "jdbc:nothing:");
             assertThat(log.count("confidential")).isZero();
+        }
+    }
+
+    @Test
+    void aDriverThatLacksAClassIsReported() throws SQLException {
+        Driver incomplete = new org.h2.Driver() {
+            @Override
+            public Connection connect(String url, Properties info) {
+                if (url.startsWith("jdbc:incomplete:")) throw new NoClassDefFoundError("MissingPart");
+                return null;
+            }
+        };
+        DriverManager.registerDriver(incomplete);
+        try (SaidInLog log = new SaidInLog()) {
+            members.start(Options.first(), with(new GroupSettings(0, "jdbc:incomplete:db", "", Password.NONE), true));
+            log.await("LMQ518", "MissingPart");
+        } finally {
+            DriverManager.deregisterDriver(incomplete);
         }
     }
 }
