@@ -75,7 +75,7 @@ public final class Group implements AutoCloseable {
             if (channel == null) connect();
             seed(channel);
             channel.send(Sightings.greeting(address)); // repeated, since a merge of views loses messages
-        } catch (Exception e) { // the top of the thread
+        } catch (Exception | LinkageError e) { // the top of the thread, whose executor would drop the task in silence
             LOG.debug("JGroups has failed", e);
             if (hasComplained) return;
             hasComplained = true;
