@@ -55,6 +55,26 @@ class FalseOffsetTest implements StoreLog.OwnEntries {
         assertThat(damaged).containsExactly(entry);
     }
 
+    @Test
+    void aFalseOffsetCanBecomeAPlaceAfterACut() {
+        Machine machine =
+                new Machine(disk.afterProcessDeath(), new SimulatedClock(), Runnable::run, new Random(2)::nextLong);
+        CommitLog reopened = new CommitLog(machine, "commitlog", SMALL, opened -> {}); // a log that was led is not cut
+        reopened.recover(0, (offset, size, type, epoch, millis, payload) -> {});
+        log = new StoreLog(reopened.replica(), this, VoterSet.NONE, 0);
+        long afterShortEntry = entries.get(3) + 48;
+        assertThat(log.read(afterShortEntry, 100)).isNull();
+
+        log.truncateTo(entries.get(3));
+        reopened.setEpoch(2);
+        for (int i = 0; i < 2; i++) {
+            reopened.begin((byte) 1, 8, 0).put(new byte[8]);
+            reopened.end();
+            reopened.write();
+        }
+        assertThat(log.read(afterShortEntry, 100)).isNotNull();
+    }
+
     @Override
     public void damaged(long from, long to) {
         damaged.add(from);
