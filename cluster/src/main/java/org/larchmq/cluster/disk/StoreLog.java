@@ -231,12 +231,20 @@ public final class StoreLog implements QuorumLog {
     public void truncateTo(long offset) {
         log.truncateTo(offset);
         votersFrom.tailMap(offset, true).clear();
+        forgetReads();
     }
 
     @Override
     public void beginAt(long offset) {
         own.beginAt(offset);
         votersFrom.clear();
+        forgetReads();
+    }
+
+    /** Other entries may come to stand at the same offsets. */
+    private void forgetReads() {
+        lastRead = null;
+        falseOffset = -1;
     }
 
     @Override
