@@ -8,6 +8,7 @@ import org.larchmq.server.output.ReadProgress;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.log.CommitLogSettings;
+import org.larchmq.store.log.LogNeeds;
 import org.larchmq.store.log.LogRepair;
 import org.larchmq.store.log.RepairReport;
 import org.larchmq.store.log.RepairReport.LostRange;
@@ -51,6 +52,7 @@ final class RepairCommand implements Callable<Integer> {
                                 + " it, and they mend its log; if no other broker has the log, repeat this command with --accept-loss");
             }
             CommitLogSettings sizes = sizes(store.disk(), segmentSizeBytes);
+            LogNeeds needs = store.needs(spec.commandLine().getOut()::println);
             RepairReport report;
             try (ReadProgress progress = store.progress()) {
                 Consumer<LostRange> beforeGivingUp = range -> {
@@ -58,7 +60,7 @@ final class RepairCommand implements Callable<Integer> {
                     report(range);
                 };
                 report = LogRepair.repair(
-                        store.disk(), DataDirectory.COMMIT_LOG, sizes, store.needs(), beforeGivingUp, progress::read);
+                        store.disk(), DataDirectory.COMMIT_LOG, sizes, needs, beforeGivingUp, progress::read);
             }
             conclude(report);
         }

@@ -3,6 +3,7 @@ package org.larchmq.server.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.larchmq.broker.state.OldestWaiting;
 import org.larchmq.cluster.member.Directory;
@@ -85,23 +86,31 @@ final class StoppedStore implements AutoCloseable {
         }
     }
 
-    /** What the checkpoint expects of the log; nothing when there is none that can be read. */
-    LogNeeds needs() {
+    /**
+     * What the checkpoint expects of the log; nothing when there is none that can be read.
+     *
+     * @param unchecked is given a line for the operator when damage keeps that from being known
+     */
+    LogNeeds needs(Consumer<String> unchecked) {
         if (!Files.isDirectory(directory.resolve(DataDirectory.CATALOG))) return LogNeeds.flushedTo(0);
         try (Catalog catalog = new Catalog(disk, DataDirectory.CATALOG)) {
-            return catalog.peek().map(this::needs).orElse(LogNeeds.flushedTo(0));
+            return catalog.peek().map(found -> needs(found, unchecked)).orElse(LogNeeds.flushedTo(0));
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_CATALOG) throw e;
+            unchecked.accept("not checked: whether files at either end of the log are missing, since the checkpoint"
+                    + " cannot be read: " + e.getMessage());
             return LogNeeds.flushedTo(0); // it is derived: the broker rebuilds it
         }
     }
 
-    private LogNeeds needs(CatalogContents checkpoint) {
+    private LogNeeds needs(CatalogContents checkpoint, Consumer<String> unchecked) {
         long flushed = checkpoint.physicalOffset();
         if (flushed == 0 || startOffset() == 0) return LogNeeds.flushedTo(flushed);
         try (ConsumeQueueStore queues = new ConsumeQueueStore(disk, DataDirectory.QUEUES)) {
             return new LogNeeds(OldestWaiting.before(flushed, checkpoint.records(), queues), flushed);
         } catch (StoreException e) {
+            unchecked.accept("not checked: whether the oldest files of the log are missing, since the queues cannot be"
+                    + " read: " + e.getMessage());
             return LogNeeds.flushedTo(flushed); // queue pages are derived, too, and must not keep the log from a repair
         }
     }

@@ -1,9 +1,12 @@
 package org.larchmq.server.cli;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.log.LogNeeds;
 import org.larchmq.store.log.LogVerifier;
 import org.larchmq.store.log.VerifyReport;
 import org.larchmq.store.log.VerifyReport.Fault;
@@ -29,15 +32,17 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (StoppedStore store = StoppedStore.lockToRead(data.existing())) {
+            List<String> unchecked = new ArrayList<>();
+            LogNeeds needs = store.needs(unchecked::add);
             VerifyReport report;
             try (ReadProgress progress = store.progress()) {
-                report = LogVerifier.verify(store.disk(), DataDirectory.COMMIT_LOG, store.needs(), progress::read);
+                report = LogVerifier.verify(store.disk(), DataDirectory.COMMIT_LOG, needs, progress::read);
             }
-            return report(report, store);
+            return report(report, unchecked, store);
         }
     }
 
-    private int report(VerifyReport report, StoppedStore store) {
+    private int report(VerifyReport report, List<String> unchecked, StoppedStore store) {
         PrintWriter out = spec.commandLine().getOut();
         for (Fault fault : report.faults()) {
             out.println("damage: %s [file=%s position=%d physicalOffset=%d bytes=%d]"
@@ -48,14 +53,16 @@ final class VerifyCommand implements Callable<Integer> {
                             fault.physicalOffset(),
                             fault.bytes()));
         }
+        unchecked.forEach(out::println);
+        String verdict = verdict(report, unchecked.isEmpty(), store);
         out.println("%d entries in %d bytes are valid, up to physicalOffset %d; %s"
-                .formatted(report.entries(), report.validBytes(), report.endOffset(), verdict(report, store)));
+                .formatted(report.entries(), report.validBytes(), report.endOffset(), verdict));
         return report.faults().isEmpty() ? ExitCodes.OK : ExitCodes.DAMAGED;
     }
 
-    private String verdict(VerifyReport report, StoppedStore store) {
+    private String verdict(VerifyReport report, boolean isAllChecked, StoppedStore store) {
         int faults = report.faults().size();
-        if (faults == 0) return "no damage";
+        if (faults == 0) return isAllChecked ? "no damage" : "no damage in what was checked";
         String remedy = remedy(report.faults().get(0), store);
         return faults + (faults == 1 ? " range is" : " ranges are") + " damaged. Remedy: " + remedy;
     }
