@@ -47,7 +47,9 @@ final class Departure {
     void begin(Front front, Standing standing, Card to) {
         if (next != null) LOG.info("The broker at {} is to lead now", to == null ? next : to.address());
         else if (life.quorum().voters().size() > 1) {
-            LOG.warn("LMQ503 No other broker is in step, so that none can take over: clients wait until one leads");
+            LOG.warn("LMQ503 No other broker is in step, so that none can take over: clients wait until one leads."
+                    + " Non-persistent messages stay on this disk alone, and are lost if the others elect a leader"
+                    + " without this broker. Remedy: start this broker again before the others");
         }
         String missing = "this broker stops, and no other one is in step to take its place";
         front.follow(new Standing(standing.clusterId(), standing.epoch() + 1, to, standing.members(), missing));
