@@ -89,7 +89,7 @@ public final class TlsEnd implements AutoCloseable {
         }
     }
 
-    private void tick() {
+    void tick() {
         int waiting = pace.tick();
         ticksWithWaiting = waiting == 0 ? 0 : ticksWithWaiting % TICKS_BETWEEN_WARNINGS + 1;
         if (ticksWithWaiting != TICKS_UNTIL_WARNING) return;

@@ -47,7 +47,8 @@ class EncryptedReadsTest {
         connecting.setHandshakeTimeoutMillis(0);
         broker.pipeline().addLast(TlsGate.HANDLER, accepting);
         client.pipeline().addLast(connecting);
-        while (!client.outboundMessages().isEmpty() || !broker.outboundMessages().isEmpty()) {
+        while (!client.outboundMessages().isEmpty()
+                || !broker.outboundMessages().isEmpty()) {
             pass(client, broker);
             broker.flushInbound();
             pass(broker, client);

@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,10 +60,8 @@ class TlsWarningsTest {
         for (int i = 0; i < FLOOD; i++) end.mayBegin(HERE, HANDSHAKE);
     }
 
-    private void passSeconds(int seconds) throws ReflectiveOperationException {
-        Method tick = TlsEnd.class.getDeclaredMethod("tick");
-        tick.setAccessible(true);
-        for (long millis = 0; millis < seconds * 1_000L; millis += HandshakePace.TICK_MILLIS) tick.invoke(end);
+    private void passSeconds(int seconds) {
+        for (long millis = 0; millis < seconds * 1_000L; millis += HandshakePace.TICK_MILLIS) end.tick();
     }
 
     private List<String> warnings() {
