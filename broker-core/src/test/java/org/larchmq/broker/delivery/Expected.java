@@ -34,7 +34,7 @@ final class Expected {
     private final List<Message> dead = new ArrayList<>();
     /** Until when keys rest, since a message of theirs has failed. */
     private final Map<String, Long> restsUntilMillis = new HashMap<>();
-    /** The same for keys of which nobody knows since a stop: their message has expired, and may be settled. */
+    /** The same, also for keys whose message has expired meanwhile, and may be settled. */
     private final Map<String, Long> mayRestUntilMillis = new HashMap<>();
 
     private final long[] delaysMillis;
@@ -309,11 +309,14 @@ final class Expected {
         messages.values().forEach(message -> message.isPerhapsFlagged = true);
         restsUntilMillis.clear();
         mayRestUntilMillis.clear();
-        for (Message message : messages.values()) {
-            boolean isExpired = message.expiresAtMillis <= clockMillis.getAsLong();
-            Map<String, Long> rests = isExpired ? mayRestUntilMillis : restsUntilMillis;
-            if (message.key != null) rests.merge(message.key, message.readyAtMillis, Math::max);
-        }
+        messages.values().forEach(this::rest);
+    }
+
+    /** A key must rest for a message until that is ready or expires, and may until the broker notices the expiry. */
+    private void rest(Message message) {
+        if (message.key == null) return;
+        restsUntilMillis.merge(message.key, Math.min(message.readyAtMillis, message.expiresAtMillis), Math::max);
+        mayRestUntilMillis.merge(message.key, message.readyAtMillis, Math::max);
     }
 
     /** An unclean stop loses them. */
@@ -343,7 +346,7 @@ final class Expected {
         message.isHeld = false;
         if (++message.attempts < SimulatedBroker.MAX_DELIVERIES && readyAtMillis < Long.MAX_VALUE) {
             message.readyAtMillis = readyAtMillis;
-            if (message.key != null) restsUntilMillis.merge(message.key, readyAtMillis, Math::max);
+            rest(message);
         } else {
             messages.remove(message.number);
             dead.add(message);

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.delivery.Expected.Message;
 import org.larchmq.broker.delivery.Expected.Receiver;
 import org.larchmq.broker.session.Answer;
@@ -70,6 +71,7 @@ class HandOutHistoryTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @ValueSource(ints = 847) // a message fails after it has expired
     void everyMessageGoesWhereItsTurnIs(int seed) {
         random = new Random(seed);
         delays = Delays.values()[seed % 3];
