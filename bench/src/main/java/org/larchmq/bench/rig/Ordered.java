@@ -65,6 +65,9 @@ final class Ordered extends Rig {
     @Option(names = "--least", defaultValue = "0.9", description = "of the speed without keys, that keys must reach")
     private double least;
 
+    @Option(names = "--least-hard", defaultValue = "0.8", description = "as --least, for failures and for one key")
+    private double leastHard;
+
     @Option(
             names = "--blocked",
             defaultValue = "500000",
@@ -214,11 +217,13 @@ final class Ordered extends Rig {
                     loads.get(i).name, medians[i], speeds[i][0], speeds[i][rounds - 1]);
         }
         double keyed = medians[1] / medians[0];
-        say(
-                "keys %.2f of the speed without, with failures %.2f; one key %.2f of one consumer",
-                keyed, medians[2] / medians[0], medians[4] / medians[3]);
+        double failing = medians[2] / medians[0];
+        double oneKey = medians[4] / medians[3];
+        say("keys %.2f of the speed without, with failures %.2f; one key %.2f of one consumer", keyed, failing, oneKey);
         say("with failures on both sides, keys %.2f of the speed without", medians[2] / medians[5]);
         if (keyed < least) failed("with keys less than %.2f of the speed without", least);
+        if (failing < leastHard) failed("with failures less than %.2f of the speed without", leastHard);
+        if (oneKey < leastHard) failed("one key has less than %.2f of the speed of one consumer", leastHard);
     }
 
     /** Messages/s at which consumers empty a queue. */
