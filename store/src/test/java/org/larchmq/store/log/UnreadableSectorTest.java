@@ -3,8 +3,6 @@ package org.larchmq.store.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.DiskWrapper;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -24,7 +23,7 @@ class UnreadableSectorTest {
             new CommitLogSettings(2 << 20, 64 << 10, 1024, 0, 512 << 10, 512, 1024, 4);
 
     private final SimulatedDisk simulated = new SimulatedDisk(1);
-    private final Disk disk = failing(Disk.class, simulated);
+    private final Disk disk = new DiskWrapper(simulated, this::failing);
     private final Set<Long> bad = new TreeSet<>();
 
     @Test
@@ -90,18 +89,20 @@ class UnreadableSectorTest {
                 .toList();
     }
 
-    private <T> T failing(Class<T> type, T real) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
-            if (real instanceof DiskFile file && args != null && args[0] instanceof ByteBuffer bytes) {
-                touch(file, method.getName().equals("write"), (Long) args[1], bytes.remaining());
+    private DiskFile failing(DiskFile file) {
+        return new DiskWrapper.File(file) {
+            @Override
+            public int read(ByteBuffer destination, long position) {
+                touch(file, false, position, destination.remaining());
+                return super.read(destination, position);
             }
-            try {
-                Object result = method.invoke(real, args);
-                return result instanceof DiskFile opened ? failing(DiskFile.class, opened) : result;
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
+
+            @Override
+            public void write(ByteBuffer source, long position) {
+                touch(file, true, position, source.remaining());
+                super.write(source, position);
             }
-        }));
+        };
     }
 
     private void touch(DiskFile file, boolean writes, long from, int bytes) {
