@@ -35,7 +35,28 @@ class UnreadableSectorTest {
                 .isEqualTo(numbersOutside(offsets, 2L * BLOCK).size());
         assertThat(report.faults())
                 .extracting(VerifyReport.Fault::description)
-                .containsExactly("no valid entry", "the disk cannot read these bytes");
+                .containsExactly("the disk cannot read a block in this range");
+    }
+
+    @Test
+    void neighbouringBlocksAreOneFaultWithTheirEntries() {
+        List<Long> offsets = closedLog(200);
+        bad.addAll(List.of(2L * BLOCK, 3L * BLOCK, 5L * BLOCK));
+        List<VerifyReport.Fault> faults = LogVerifier.verify(disk, "commitlog").faults();
+        assertThat(faults).hasSize(2);
+        VerifyReport.Fault first = faults.get(0);
+        assertThat(first.physicalOffset()).isIn(offsets).isBetween(2L * BLOCK - ENTRY_BYTES, 2L * BLOCK);
+        assertThat(first.filePosition()).isEqualTo(first.physicalOffset());
+        assertThat(first.physicalOffset() + first.bytes()).isIn(offsets).isBetween(4L * BLOCK, 5L * BLOCK);
+    }
+
+    @Test
+    void anUnreadableHeaderIsOneFault() {
+        closedLog(200);
+        bad.add(0L);
+        assertThat(LogVerifier.verify(disk, "commitlog").faults())
+                .extracting(VerifyReport.Fault::physicalOffset)
+                .containsExactly(0L);
     }
 
     @Test
