@@ -2,6 +2,7 @@ package org.larchmq.store.log;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.ReadPace;
 
@@ -38,7 +39,7 @@ public final class LogVerifier {
                     .run(needs.oldestOffset(), Math.max(needs.flushedOffset(), closedAt));
             var faults = new ArrayList<VerifyReport.Fault>();
             for (DamageScan.Damage damage : result.damages()) faults.add(fault(damage));
-            for (UnreadableBlocks.Block block : unreadable.all()) faults.add(fault(block));
+            for (UnreadableBlocks.Block block : unreadable.all()) merge(block, faults);
             faults.sort(Comparator.comparingLong(VerifyReport.Fault::physicalOffset));
             return new VerifyReport(result.entries(), result.validBytes(), result.endOffset(), faults);
         }
@@ -57,9 +58,20 @@ public final class LogVerifier {
                 damage.file(), damage.from() - base, damage.from(), damage.to() - damage.from(), what);
     }
 
-    private static VerifyReport.Fault fault(UnreadableBlocks.Block block) {
-        String what = "the disk cannot read these bytes";
-        String file = block.file().path();
-        return new VerifyReport.Fault(file, block.filePosition(), block.physicalOffset(), block.bytes(), what);
+    /** An unreadable block reads as zeros, so the faults that overlap it are its consequence and become one with it. */
+    private static void merge(UnreadableBlocks.Block block, List<VerifyReport.Fault> faults) {
+        long from = block.physicalOffset();
+        long to = from + block.bytes();
+        for (var others = faults.iterator(); others.hasNext(); ) {
+            VerifyReport.Fault other = others.next();
+            long otherTo = other.physicalOffset() + other.bytes();
+            if (otherTo <= from || to <= other.physicalOffset()) continue;
+            from = Math.min(from, other.physicalOffset());
+            to = Math.max(to, otherTo);
+            others.remove();
+        }
+        long filePosition = block.filePosition() - (block.physicalOffset() - from);
+        String what = "the disk cannot read a block in this range";
+        faults.add(new VerifyReport.Fault(block.file().path(), filePosition, from, to - from, what));
     }
 }
