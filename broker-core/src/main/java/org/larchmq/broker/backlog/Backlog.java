@@ -34,6 +34,7 @@ public final class Backlog {
     private int meteredPriorities;
     private int untilMeasurement;
     private long measuredNanos;
+    private long measurements;
     private long messages;
     private long bytes;
     private long ageMillis;
@@ -86,6 +87,7 @@ public final class Backlog {
 
     private void measure() {
         if (!catchUp()) room.tendSoon(this);
+        measurements++;
         untilMeasurement = MESSAGES_PER_MEASUREMENT;
         measuredNanos = shard.clock().nanoTime();
         messages = bytes = ageMillis = 0;
@@ -123,6 +125,11 @@ public final class Backlog {
         boolean isComplete = true;
         if (limits.hasBytes()) for (LaneMeter meter : meters) isComplete &= meter.catchUp();
         return isComplete;
+    }
+
+    /** For tests: how often all subscriptions were walked. */
+    long measurements() {
+        return measurements;
     }
 
     List<LaneMeter> meters() {

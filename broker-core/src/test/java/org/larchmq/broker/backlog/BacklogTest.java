@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -17,6 +18,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.MessageRef;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
@@ -240,5 +242,56 @@ class BacklogTest {
         long before = disk.reads();
         assertThat(send(10, 1)).isEqualTo(10);
         assertThat(disk.reads() - before).isLessThan(10);
+    }
+
+    /** Returns a backlog of the test's own for a topic with a limit of 100, and 90 messages in two subscriptions. */
+    private Backlog nearlyFull() {
+        whenFull = "refuse";
+        start(DestinationKind.TOPIC, DestinationSettings.LIMIT_MESSAGES, "100");
+        subscribe(1, 0);
+        subscribe(2, 0);
+        assertThat(send(90, 1)).isEqualTo(90);
+        var core = new Foundation(broker.shard.state(), broker.journal(), broker.shard.log(), null, broker.loop, clock);
+        var limits = new BacklogLimits(100, DestinationSettings.NO_LIMIT, DestinationSettings.NO_LIMIT, false);
+        return new Backlog(null, core, broker.shard.state().find(true, "d"), limits);
+    }
+
+    private int admit(Backlog backlog) {
+        byte[] bytes = message(1);
+        return backlog.admit(new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sendsNearTheLimitWalkTheSubscriptionsOnce(boolean persistent) {
+        isPersistent = persistent;
+        Backlog backlog = nearlyFull();
+        for (int i = 0; i < 10; i++) {
+            assertThat(admit(backlog)).isPositive();
+            assertThat(send(1, 1)).isOne();
+        }
+        for (int i = 0; i < 10; i++) assertThat(admit(backlog)).isEqualTo(Backlog.FULL);
+        assertThat(backlog.measurements()).isOne();
+    }
+
+    @Test
+    void admittedMessagesThatAreNotStoredFillNothing() {
+        Backlog backlog = nearlyFull();
+        for (int i = 0; i < 20; i++) assertThat(admit(backlog)).isOne();
+        assertThat(backlog.measurements()).isOne();
+    }
+
+    @Test
+    void aTopicIsFullUntilEverySubscriptionHasRoom() {
+        nearlyFull();
+        assertThat(send(20, 1)).isEqualTo(10);
+        for (int id = 1; id <= 2; id++) {
+            assertThat(send(1, 1)).isZero();
+            client.credit(id, 5);
+            broker.run();
+            long[] range = {id, 1, 5};
+            broker.answer(then -> client.acknowledge(true, then, range));
+        }
+        assertThat(send(20, 1)).isEqualTo(5);
     }
 }
