@@ -2,6 +2,8 @@ package org.larchmq.broker.backlog;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.state.Cursor;
@@ -13,7 +15,8 @@ import org.larchmq.message.Units;
 
 /**
  * What waits in a destination that has limits; for a topic, in its fullest subscription. Between two measurements it only
- * adds what is sent, and it measures again before it slows or refuses anybody. Shard thread only.
+ * adds what is sent. Before it slows or refuses anybody it confirms the figures with the fullest subscriptions alone, and
+ * measures all of them again only when that fails. Shard thread only.
  */
 public final class Backlog {
     /** What {@link #admit} returns for a message that is refused. */
@@ -39,6 +42,18 @@ public final class Backlog {
     private long bytes;
     private long ageMillis;
 
+    /** The subscriptions with the most messages, the most bytes and the oldest message at the last measurement. */
+    private List<Subscription> fullest = List.of();
+
+    private long settledThen;
+    private int delayedThen;
+
+    /** The places that the lanes had when the figures were last measured or confirmed. */
+    private long storedThen;
+
+    private long unconfirmedMessages;
+    private long unconfirmedBytes;
+
     Backlog(Backlogs room, Foundation shard, Destination destination, BacklogLimits limits) {
         this.room = room;
         this.shard = shard;
@@ -60,12 +75,15 @@ public final class Backlog {
             room.tendSoon(this);
             return 0;
         }
-        if (--untilMeasurement < 0 || fill() >= NEAR || shard.clock().nanoTime() - measuredNanos >= MEASUREMENT_NANOS)
-            measure();
+        boolean isDue = --untilMeasurement < 0 || shard.clock().nanoTime() - measuredNanos >= MEASUREMENT_NANOS;
+        if (isDue || (fill() >= NEAR && !confirm())) measure();
         double fill = fill();
         if (fill >= 1) return FULL;
+        long size = message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
         messages++;
-        bytes += message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
+        bytes += size;
+        unconfirmedMessages++;
+        unconfirmedBytes += size;
         return fill < NEAR ? 0 : 1 + (int) ((fill - NEAR) / (1 - NEAR) * MAX_PAUSE_MILLIS);
     }
 
@@ -85,16 +103,70 @@ public final class Backlog {
                 Math.max((double) bytes / limits.bytes(), (double) ageMillis / limits.ageMillis()));
     }
 
+    /**
+     * Confirms the figures without a walk over the subscriptions. They hold while the fullest subscriptions have settled
+     * nothing, and either all or none of the admitted messages have arrived. Returns false when they must be measured.
+     */
+    private boolean confirm() {
+        meterNewLanes();
+        if (fullest.isEmpty() || delayedThen != destination.delayedMessages()) return false;
+        for (Subscription subscription : fullest) if (subscription.isGone()) return false;
+        if (settledThen != settledByFullest()) return false;
+        long arrived = stored() - storedThen;
+        if (arrived == 0) { // they wait in a transaction, or were refused for another reason
+            messages -= unconfirmedMessages;
+            bytes -= unconfirmedBytes;
+        } else if (arrived != unconfirmedMessages) {
+            return false;
+        }
+        storedThen += arrived;
+        unconfirmedMessages = unconfirmedBytes = 0;
+        return true;
+    }
+
+    private long stored() {
+        long sum = 0;
+        for (LaneMeter meter : meters) sum += meter.end();
+        return sum;
+    }
+
+    private long settledByFullest() {
+        long sum = 0;
+        for (Subscription subscription : fullest) {
+            for (LaneMeter meter : meters) {
+                Cursor cursor = meter.cursor(subscription);
+                sum += meter.end() - cursor.unsettled(meter.end());
+            }
+        }
+        return sum;
+    }
+
     private void measure() {
-        if (!catchUp()) room.tendSoon(this);
+        boolean isComplete = catchUp();
+        if (!isComplete) room.tendSoon(this);
         measurements++;
         untilMeasurement = MESSAGES_PER_MEASUREMENT;
         measuredNanos = shard.clock().nanoTime();
+        List<Subscription> found = measureSubscriptions();
+        fullest = isComplete ? found : List.of(); // a guess is never confirmed
+        settledThen = settledByFullest();
+        delayedThen = destination.delayedMessages();
+        storedThen = stored();
+        unconfirmedMessages = unconfirmedBytes = 0;
+        messages += delayedThen;
+    }
+
+    /** Sets each figure to the highest of all subscriptions, and returns the subscriptions that have those. */
+    private List<Subscription> measureSubscriptions() {
         messages = bytes = ageMillis = 0;
         long nowMillis = shard.clock().currentTimeMillis();
+        Subscription byMessages = null;
+        Subscription byBytes = null;
+        Subscription byAge = null;
         for (Subscription subscription : destination.subscriptions()) {
             long itsMessages = 0;
             long itsBytes = 0;
+            long itsAgeMillis = 0;
             for (LaneMeter meter : meters) {
                 Cursor cursor = meter.cursor(subscription);
                 if (cursor.lowWater() >= meter.end()) continue;
@@ -102,16 +174,19 @@ public final class Backlog {
                 itsBytes += meter.bytes(cursor, cursor.lowWater(), meter.end());
                 if (!limits.hasAge()) continue;
                 LaneMeter.Facts oldest = meter.head(subscription, cursor.lowWater());
-                ageMillis = Math.max(ageMillis, oldest.ageMillis(nowMillis));
+                itsAgeMillis = Math.max(itsAgeMillis, oldest.ageMillis(nowMillis));
             }
+            if (itsMessages > messages) byMessages = subscription;
+            if (itsBytes > bytes) byBytes = subscription;
+            if (itsAgeMillis > ageMillis) byAge = subscription;
             messages = Math.max(messages, itsMessages);
             bytes = Math.max(bytes, itsBytes);
+            ageMillis = Math.max(ageMillis, itsAgeMillis);
         }
-        messages += destination.delayedMessages();
+        return Stream.of(byMessages, byBytes, byAge).filter(Objects::nonNull).toList();
     }
 
-    /** Takes note of new lanes and of some new messages. Returns whether all are known now. */
-    boolean catchUp() {
+    private void meterNewLanes() {
         for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
             Lane lane = destination.lane(priority);
             if (lane == null || (meteredPriorities & 1 << priority) != 0) continue;
@@ -119,6 +194,11 @@ public final class Backlog {
             meters.add(new LaneMeter(lane, false, shard.log(), limits.bytes()));
             meters.add(new LaneMeter(lane, true, shard.log(), limits.bytes()));
         }
+    }
+
+    /** Takes note of new lanes and of some new messages. Returns whether all are known now. */
+    boolean catchUp() {
+        meterNewLanes();
         if (limits.hasAge()) {
             for (LaneMeter meter : meters) meter.noteEnd(shard.clock().currentTimeMillis(), limits.ageMillis() / 64);
         }
