@@ -119,6 +119,22 @@ class DecisionsTest {
     }
 
     @Test
+    void aHeuristicCommitReachesTheNextCheckpoint() {
+        shard.apply(prepared());
+        shard.checkpoint();
+        shard.apply(committed(true));
+        assertThat(outcome()).isEqualTo("2 published, settled, 0 staged, HEURISTICALLY_COMMITTED");
+    }
+
+    @Test
+    void aHeuristicRollbackReachesTheNextCheckpoint() {
+        shard.apply(prepared());
+        shard.checkpoint();
+        shard.apply(new BranchRolledBack(TX, true));
+        assertThat(outcome()).isEqualTo("0 published, 1 attempts, 0 staged, HEURISTICALLY_ROLLED_BACK");
+    }
+
+    @Test
     void aPreparedBranchThatCommitsIsPublishedSettledAndGone() {
         shard.apply(prepared());
         shard.apply(committed(false));

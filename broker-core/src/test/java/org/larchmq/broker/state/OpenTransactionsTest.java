@@ -186,4 +186,33 @@ class OpenTransactionsTest {
         assertThat(open.destinationsOf(7)).isEqualTo(3);
         assertThat(open.destinationsOf(8)).isZero();
     }
+
+    /** Takes a checkpoint of the branches, and compares the catalog with them; returns the records written. */
+    private int checkpointBranches() {
+        var changed = new CheckpointCodec.Changed(new HashMap<>(), new HashSet<>());
+        branches.checkpoint(changed);
+        catalog.putAll(changed.puts());
+        ByteWriter now = new ByteWriter(64);
+        branches.write(now, () -> {});
+        assertThat(catalog.get(new CatalogKey("branches", 0))).isEqualTo(now.toByteArray());
+        return changed.puts().size();
+    }
+
+    @Test
+    void preparedBranchesAreWrittenOnlyAfterAChange() {
+        assertThat(checkpointBranches()).as("the first").isOne();
+        open.add(9, message(1, 10));
+        open.add(9, message(2, 11));
+        prepare();
+        assertThat(checkpointBranches()).as("prepared").isOne();
+        assertThat(checkpointBranches()).as("unchanged").isZero();
+        open.moved(9, 10, 50, 100);
+        assertThat(checkpointBranches()).as("moved").isOne();
+        assertThat(branches.oldestNeeded(Long.MAX_VALUE)).isEqualTo(11);
+        branches.dropMessagesUnless(destinationId -> destinationId == 1);
+        assertThat(checkpointBranches()).as("dropped").isOne();
+        assertThat(branches.oldestNeeded(Long.MAX_VALUE)).isEqualTo(50);
+        branches.remove(branches.of(9));
+        assertThat(checkpointBranches()).as("removed").isOne();
+    }
 }
