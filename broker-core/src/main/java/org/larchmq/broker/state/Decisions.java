@@ -100,6 +100,7 @@ final class Decisions {
         whenEnded.accept(committed.transactionId());
         messages.publish(branch.staged(), committed.places());
         cursors.settle(branch.acknowledged());
+        branches.markChanged();
         if (committed.heuristic()) branch.decided(PreparedBranch.Outcome.HEURISTICALLY_COMMITTED);
         else branches.remove(branch);
     }
@@ -109,6 +110,7 @@ final class Decisions {
         if (branch == null) return;
         whenEnded.accept(rolledBack.transactionId());
         cursors.giveBack(branch.acknowledged());
+        branches.markChanged();
         if (rolledBack.heuristic()) branch.decided(PreparedBranch.Outcome.HEURISTICALLY_ROLLED_BACK);
         else branches.remove(branch);
     }

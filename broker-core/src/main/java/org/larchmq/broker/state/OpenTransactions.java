@@ -61,6 +61,7 @@ public final class OpenTransactions implements StatePart {
         int index = indexOf(staged, formerOffset);
         if (index < 0) return false;
         staged.set(index, staged.get(index).movedTo(newOffset, newEntryBytes));
+        if (branches.of(transactionId) != null) branches.markChanged();
         return true;
     }
 

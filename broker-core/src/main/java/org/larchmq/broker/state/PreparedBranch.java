@@ -67,6 +67,12 @@ public final class PreparedBranch {
         return sum;
     }
 
+    /** Returns the smallest physicalOffset of its messages; {@code Long.MAX_VALUE} without any. */
+    long oldestOffset() {
+        if (staged instanceof StagedMessages pieces) return pieces.oldestOffset(); // decodes none of them
+        return staged.stream().mapToLong(StagedMessage::physicalOffset).min().orElse(Long.MAX_VALUE);
+    }
+
     List<StagedMessage> staged() {
         return staged;
     }

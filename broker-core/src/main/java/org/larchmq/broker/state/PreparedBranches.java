@@ -37,6 +37,7 @@ public final class PreparedBranches implements StatePart {
 
     private final Map<Long, PreparedBranch> byTransaction = new TreeMap<>();
     private final Map<BranchId, PreparedBranch> byId = new HashMap<>();
+    private boolean changedSinceCheckpoint = true;
 
     /** Null when there is none of this id. */
     public PreparedBranch find(BranchId id) {
@@ -70,17 +71,24 @@ public final class PreparedBranches implements StatePart {
     void add(PreparedBranch branch) {
         byTransaction.put(branch.transactionId(), branch);
         byId.put(branch.id(), branch);
+        markChanged();
     }
 
     void remove(PreparedBranch branch) {
         byTransaction.remove(branch.transactionId());
         byId.remove(branch.id());
+        markChanged();
+    }
+
+    /** To be called by whoever changes one of the branches itself: otherwise the next checkpoint leaves that out. */
+    void markChanged() {
+        changedSinceCheckpoint = true;
     }
 
     /** Messages to destinations that are gone are gone with them, before another destination gets the number. */
     void dropMessagesUnless(IntPredicate destinationExists) {
         for (PreparedBranch branch : byTransaction.values()) {
-            branch.staged().removeIf(message -> !destinationExists.test(message.destinationId()));
+            if (branch.staged().removeIf(message -> !destinationExists.test(message.destinationId()))) markChanged();
         }
     }
 
@@ -89,9 +97,7 @@ public final class PreparedBranches implements StatePart {
     @Override
     public long oldestNeeded(long forOthers) {
         long oldest = forOthers;
-        for (PreparedBranch branch : byTransaction.values()) {
-            for (StagedMessage message : branch.staged()) oldest = Math.min(oldest, message.physicalOffset());
-        }
+        for (PreparedBranch branch : byTransaction.values()) oldest = Math.min(oldest, branch.oldestOffset());
         return oldest;
     }
 
@@ -102,9 +108,11 @@ public final class PreparedBranches implements StatePart {
 
     @Override
     public void checkpoint(CheckpointCodec.Changed into) {
+        if (!changedSinceCheckpoint) return;
         ByteWriter out = new ByteWriter(64);
         write(out, () -> {});
         into.puts().put(RECORD, out.toByteArray());
+        changedSinceCheckpoint = false;
     }
 
     @Override
@@ -128,6 +136,7 @@ public final class PreparedBranches implements StatePart {
     public void beforeHead() {
         byTransaction.clear();
         byId.clear();
+        markChanged();
     }
 
     @Override
@@ -188,6 +197,7 @@ public final class PreparedBranches implements StatePart {
                     new StagedMessages(transactionId));
             add(branch);
         }
+        markChanged();
         StagedMessage.readAll(in, branch.staged());
         int parts = in.getCount(9);
         for (int p = 0; p < parts; p++) {
