@@ -14,6 +14,7 @@ import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.ReadPace;
@@ -225,6 +226,43 @@ class ScrubTest {
                         .sum())
                 .as("the whole message, as a dead letter")
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aLostMessageOfABranchIsSettledAfterItsCommit() {
+        BranchId branch = new BranchId(1, new byte[] {1}, new byte[] {1});
+        long place = prepareTwoMessagesAndStop(branch);
+        disk.flipBit(FIRST_SEGMENT, (place + 70) * 8);
+        repair();
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        scrub(broker);
+        broker.advance(5_000);
+        assertThat(broker.shard.state().branches().size()).as("undecided").isOne();
+        SimulatedClient client = broker.connect();
+        broker.answer(then -> client.commitBranch(branch, false, then));
+        broker.advance(1_000);
+        assertThat(broker.shard.state().find(false, "orders").unsettledMessages())
+                .isEqualTo(1);
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 5, reply -> {});
+        broker.run();
+        assertThat(client.deliveries).extracting(each -> each.messageSequence()).containsExactly(2L);
+    }
+
+    /** Returns the physicalOffset of the first message. */
+    private long prepareTwoMessagesAndStop(BranchId branch) {
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        int orders = client.queue("orders");
+        List<byte[]> messages = List.of(
+                SimulatedClient.message(7, 1, new byte[100], true, 4, 0),
+                SimulatedClient.message(7, 2, new byte[100], true, 4, 0));
+        broker.answer(then -> client.startBranch(branch, false, 1, 0, then));
+        broker.answer(then -> client.endBranch(branch, false, List.of(orders, orders), messages, then));
+        broker.answer(then -> client.prepareBranch(branch, then));
+        var staged = broker.shard.state().openTransactions().before(Long.MAX_VALUE, 1);
+        client.disconnect();
+        broker.stop();
+        return staged.get(0).physicalOffset();
     }
 
     private void repair() {
