@@ -3,9 +3,11 @@ package org.larchmq.broker.upkeep;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.journal.LargeBody;
@@ -18,6 +20,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.store.io.StoreError;
@@ -34,12 +37,16 @@ public final class GivenUpMessages {
     private static final Logger LOG = LoggerFactory.getLogger(GivenUpMessages.class);
     private static final int ROWS_PER_STEP = 2048;
     private static final long AGAIN_WHEN_FULL_MILLIS = 10_000;
+    private static final long WATCH_BRANCHES_MILLIS = 1_000;
 
     private final Foundation shard;
     private final Halves halves;
     private final NavigableMap<Long, Long> holes;
     private final Deque<Lane> lanes = new ArrayDeque<>();
     private final Row row = new Row();
+    /** The transaction ids of the prepared branches that may still bring lost messages into queues. */
+    private final Set<Long> watched = new HashSet<>();
+
     private long nextQueueOffset;
     private long settledInLane;
 
@@ -50,9 +57,29 @@ public final class GivenUpMessages {
         this.holes = holes;
     }
 
-    /** Looks through everything that waits, once: halves and delayed messages first, since they go to lanes meanwhile. */
+    /**
+     * Looks through everything that waits: halves and delayed messages first, since they go to lanes meanwhile. Only its
+     * transaction manager may decide a prepared branch, so its messages are looked for after the decision.
+     */
     public void settle() {
+        watched.addAll(branchesWithMessages());
         attempt(() -> giveUp(damagedHalves()));
+    }
+
+    private Set<Long> branchesWithMessages() {
+        Set<Long> found = new HashSet<>();
+        for (PreparedBranch branch : shard.state().branches().all()) {
+            if (branch.messages() > 0) found.add(branch.transactionId());
+        }
+        return found;
+    }
+
+    /** Looks through the schedule and the lanes again when a watched branch is decided. */
+    private void watchBranches() {
+        if (watched.isEmpty()) return;
+        boolean isAnyDecided = watched.retainAll(branchesWithMessages());
+        if (isAnyDecided) cancelDelayed(DelayedPlace.atTime(Long.MIN_VALUE));
+        else shard.loop().executeLater(() -> attempt(this::watchBranches), WATCH_BRANCHES_MILLIS);
     }
 
     /** In one step, since the order of halves changes between steps. */
@@ -152,7 +179,10 @@ public final class GivenUpMessages {
 
     private void step() {
         Lane lane = lanes.peek();
-        if (lane == null) return;
+        if (lane == null) {
+            watchBranches();
+            return;
+        }
         boolean isThere = shard.state().destination(lane.destination().id()) == lane.destination();
         if (!isThere || settleSome(lane)) ended(lanes.remove());
         attempt(this::step);
