@@ -46,6 +46,15 @@ class JobsTest {
     }
 
     @Test
+    void anInterruptedJobSaysWhatToDo() {
+        JobView job = run(new Jobs(data), (from, most) -> {
+            throw AdminError.NOT_READY.because("another broker leads", "try again in a moment");
+        });
+        assertThat(job.state()).isEqualTo(State.INTERRUPTED);
+        assertThat(job.problem()).contains("Remedy: look at the queues, and start it again");
+    }
+
+    @Test
     void aRefusedStepEndsTheJobWithItsReason() {
         JobView job = run(new Jobs(data), (from, most) -> {
             if (from.equals("first")) return new Step("second", 5, 0, 0, "");

@@ -69,6 +69,11 @@ class ClusterAdministrationTest {
                     .asString()
                     .contains("2 of 3 brokers, but 1 check needs attention"));
 
+            for (String operation : List.of("job show", "job cancel")) {
+                eventually(() -> assertThatThrownBy(() -> follower.call(operation, Map.of("id", 1)))
+                        .hasMessageContainingAll("a change of the leader interrupts", "start it again"));
+            }
+
             brokers.get(1).process.kill();
             eventually(() -> assertThat(follower.call("overview", Map.of()).get("summary"))
                     .asString()
