@@ -138,11 +138,24 @@ final class JobOperations {
 
     private static long ownOr(Call call, ConsoleRole role) {
         long id = call.get(ID);
-        boolean isOwn = call.services().jobs().all().stream()
-                .anyMatch(
-                        job -> job.id() == id && job.user().equals(call.caller().user()));
+        List<JobView> jobs = call.services().jobs().all();
+        Optional<JobView> found = jobs.stream().filter(job -> job.id() == id).findFirst();
+        if (found.isEmpty() && isInCluster(call)) { // before the role: this broker cannot know whose job it was
+            throw AdminError.NOT_FOUND.because(
+                    "this broker has no job " + id
+                            + ": a change of the leader interrupts a job, and the next leader does not know it",
+                    "look it up with 'larchmq job list'; if it is gone, look at the queues, and start it again for the"
+                            + " rest; a copy begins with its first message again");
+        }
+        String user = call.caller().user();
+        boolean isOwn = found.isPresent() && found.get().user().equals(user);
         if (isOwn || call.hasRole(role)) return id;
         throw Gateway.refusal(call, role, List.of());
+    }
+
+    private static boolean isInCluster(Call call) {
+        var broker = call.services().node().inspection();
+        return broker.isPresent() && !Node.await(broker.get().cluster()).isEmpty();
     }
 
     private static Outcome cancel(Call call) {
