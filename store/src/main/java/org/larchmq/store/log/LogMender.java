@@ -40,8 +40,15 @@ final class LogMender {
             throw new RefusedRange(range, "this log has another segment there, or none");
         }
         entries.reset(range.segment(), range.from(), range.bytes().slice());
-        while (entries.hasEntry()) entries.next();
-        boolean isWhole = entries.problem() == null && entries.offset() == range.to();
+        boolean more = true;
+        while (more && entries.hasEntry()) {
+            more = !entries.isHeaderOnly();
+            entries.next();
+        }
+        // all bytes are written, so all must have been checked
+        boolean isWhole = entries.problem() == null
+                && entries.offset() == range.to()
+                && entries.position() == range.bytes().remaining();
         if (!isWhole) throw new RefusedRange(range, "they are damaged at " + entries.offset());
         segment.write(range.bytes().duplicate(), range.from());
         segment.force(false);
