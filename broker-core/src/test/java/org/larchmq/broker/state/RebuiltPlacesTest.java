@@ -86,4 +86,13 @@ class RebuiltPlacesTest {
         read.lane(4).logged().read(0, row);
         assertThat(row.physicalOffset()).isEqualTo(last);
     }
+
+    /** A head has no cursor for a subscription that nobody has looked at. */
+    @Test
+    void messagesOfAQueueNeverReadAreMissedToo() {
+        before.store(queue, 4, 3);
+        Destination read = readHead();
+        assertThat(rebuilt.state.settleMissing()).isEqualTo(3);
+        assertThat(TestState.waiting(read.onlySubscription(), 4)).isEmpty();
+    }
 }
