@@ -25,9 +25,9 @@ final class RebuiltPlaces {
             for (Subscription subscription : destination.subscriptions()) {
                 for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                     Lane lane = destination.lane(priority);
-                    Cursor cursor = subscription.loggedIfAny(priority);
-                    if (lane == null || cursor == null) continue;
-                    long start = lane.logged().startOffset();
+                    long start = lane == null ? 0 : lane.logged().startOffset();
+                    if (start == 0) continue;
+                    Cursor cursor = subscription.logged(priority); // one that was never used waits for everything
                     if (cursor.lowWater() >= start) continue;
                     missing += cursor.unsettled(cursor.lowWater(), start);
                     cursor.settle(cursor.lowWater(), start - cursor.lowWater());
