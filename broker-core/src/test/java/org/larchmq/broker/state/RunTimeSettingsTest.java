@@ -75,4 +75,16 @@ class RunTimeSettingsTest {
         assertThatThrownBy(() -> settings.values().put("queue://a", Map.of()))
                 .isInstanceOf(UnsupportedOperationException.class);
     }
+
+    /** Repair has given up the first head and the entry that took the value back; the next head knows better. */
+    @Test
+    void aHeadWithoutValuesTakesEarlierOnesBack() {
+        TestState whole = new TestState();
+        whole.queue("orders");
+        whole.beginSegment();
+        set("queue://a", "ordering", "key");
+        whole.head().forEach(shard::apply);
+        assertThat(settings.values()).isEmpty();
+        assertThat(settings.size()).isZero();
+    }
 }
