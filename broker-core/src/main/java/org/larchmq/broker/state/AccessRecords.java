@@ -81,6 +81,11 @@ public final class AccessRecords implements StatePart {
     }
 
     @Override
+    public void beforeHead() {
+        values.clear();
+    }
+
+    @Override
     public boolean readHead(int type, ByteReader in) {
         if (type == HEAD_RECORD) read(in);
         return type == HEAD_RECORD;

@@ -111,6 +111,12 @@ public final class RunTimeSettings implements StatePart {
     }
 
     @Override
+    public void beforeHead() {
+        values.clear();
+        size = 0;
+    }
+
+    @Override
     public boolean readHead(int type, ByteReader in) {
         if (type != HEAD_RECORD) return false;
         read(in);
