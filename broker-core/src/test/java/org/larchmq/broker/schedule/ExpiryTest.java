@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedClock;
@@ -194,5 +195,16 @@ class ExpiryTest {
         disk.capacity(1L << 40);
         for (int i = 0; i < 3; i++) minute();
         assertThat(unsettled(false, "orders")).isZero();
+    }
+
+    @Test
+    void andAreCountedOnceHoweverLongTheLogIsFull() {
+        send(DestinationKind.QUEUE, "orders", 3, true, 1_000, 0);
+        broker.fillTheLog(disk, Integer.MAX_VALUE);
+        minute();
+        disk.capacity(1L << 40);
+        for (int i = 0; i < 3; i++) minute();
+        assertThat(broker.shard.state().find(false, "orders").counted(Traffic.Event.EXPIRED))
+                .isEqualTo(3);
     }
 }
