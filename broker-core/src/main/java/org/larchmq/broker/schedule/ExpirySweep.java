@@ -273,22 +273,27 @@ public final class ExpirySweep {
     }
 
     private void settle(Subscription subscription, int priority) {
-        subscription.destination().count(Traffic.Event.EXPIRED, 1);
-        settled++;
-        if (inMemory) {
-            state.settleInMemory(subscription, priority, next);
-        } else if (subscription.isDurable()) {
+        if (!inMemory && subscription.isDurable()) {
             expired.computeIfAbsent(subscription, key -> new OffsetRanges()).add(next);
-        } else {
-            state.settleSoft(subscription, priority, next);
+            return; // counted when the log has taken the entry
         }
+        if (inMemory) state.settleInMemory(subscription, priority, next);
+        else state.settleSoft(subscription, priority, next);
+        count(subscription, 1);
+    }
+
+    private void count(Subscription subscription, long messages) {
+        subscription.destination().count(Traffic.Event.EXPIRED, messages);
+        settled += messages;
     }
 
     private void write(Lane lane) {
         if (expired.isEmpty()) return;
         try {
-            expired.forEach(
-                    (subscription, ranges) -> Settled.appendTo(journal, subscription.id(), lane.priority(), ranges));
+            expired.forEach((subscription, ranges) -> {
+                Settled.appendTo(journal, subscription.id(), lane.priority(), ranges);
+                count(subscription, ranges.offsets());
+            });
         } finally {
             expired.clear();
         }
