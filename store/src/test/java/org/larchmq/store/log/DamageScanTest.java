@@ -70,7 +70,7 @@ class DamageScanTest {
 
     /** A hole in a torn batch could make a commit count without its messages. */
     @Test
-    void badBytesAreATornTailUntilAFlushIsProven() {
+    void badBytesAreATornTailUnlessProvenFlushed() {
         segment(0, 5, 0);
         log.flip(160, 500);
         assertThat(damages(160)).isEmpty();

@@ -42,7 +42,7 @@ class RangeReaderTest {
     }
 
     @Test
-    void aRangeHasAllEntriesThatFitAndAtLeastOne() {
+    void aRangeHasWhatFitsAndAtLeastOneEntry() {
         Random random = new Random(1);
         List<Long> starts = fill(random);
         byte[] file = SegmentFixture.bytesOf(segment);
@@ -115,7 +115,7 @@ class RangeReaderTest {
 
     /** The search goes backwards in windows of 64 KiB, and the header may stand at the edge of any of them. */
     @Test
-    void theStartOfALongEntryIsFoundFromAnyDistance() {
+    void aLongEntryIsFoundFromAnyDistance() {
         SegmentFixture large = new SegmentFixture(1, 1 << 18);
         Segment own = large.begin(0);
         long start = SegmentFixture.write(own, 64, LogFixture.MESSAGE, 960, 0);
