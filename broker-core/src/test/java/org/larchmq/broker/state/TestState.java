@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.Replay;
@@ -212,6 +213,20 @@ public final class TestState {
                 .putLong(sequence);
         out.putInt(0).putInt(1).putInt(2).putInt(1);
         out.putByte(0).putShort(0).putByte((int) sequence);
+        return new MessageRef(out.toByteBuffer(), 0, out.size());
+    }
+
+    /** A persistent message of priority 4 whose body is one part at a place in the log. */
+    public static MessageRef large(long partAt) {
+        ByteBuffer parts = ByteBuffer.allocate(LargeBody.listBytes(1));
+        LargeBody.begin(parts, 1000, 1);
+        LargeBody.addPart(parts, partAt, 1040);
+        ByteWriter out = new ByteWriter(128);
+        out.putByte(MessageLayout.CURRENT_VERSION).putByte(MessageLayout.BODY_BYTES);
+        out.putByte(MessageLayout.FLAG_PERSISTENT | MessageLayout.FLAG_LARGE).putByte(4);
+        out.putLong(0).putLong(0).putLong(0).putLong(PRODUCER).putLong(partAt);
+        out.putInt(0).putInt(1).putInt(2).putInt(parts.capacity());
+        out.putByte(0).putShort(0).putBytes(parts.array());
         return new MessageRef(out.toByteBuffer(), 0, out.size());
     }
 

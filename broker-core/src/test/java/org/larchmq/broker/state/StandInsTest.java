@@ -1,0 +1,139 @@
+package org.larchmq.broker.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.SettlementEntry.Settled;
+import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.MessageRef;
+import org.larchmq.store.catalog.CatalogKey;
+import org.larchmq.store.queue.Row;
+
+/** Repair has given up the entries that made the destinations: whole messages get to them with the next head. */
+class StandInsTest {
+    /** A log, and the state of somebody who reads what repair has left of it. */
+    private static final class Logs {
+        final TestState whole = new TestState();
+        final ShardState repaired = new TestState().state;
+        final List<Long> lost = new ArrayList<>();
+
+        Logs() {
+            whole.apply(new EpochStarted(1));
+        }
+
+        void append(Entry entry, boolean isLost) {
+            long at = whole.apply(entry);
+            if (isLost) lost.add(at);
+            else repaired.apply(at, TestState.ENTRY_BYTES, entry);
+        }
+
+        void store(Destination to, int priority, boolean isLost) {
+            long place = whole.state.nextQueueOffset(to.id(), priority);
+            append(new MessageStored().set(to.id(), 0, place, false, null, whole.message(priority)), isLost);
+        }
+
+        void storeDelayed(Destination to) {
+            MessageRef message = TestState.message(99, 4, MessageLayout.FLAG_PERSISTENT, 0, 5_000);
+            append(new MessageStored().set(to.id(), 0, MessageEntry.DELAYED, false, null, message), false);
+        }
+
+        /** Returns how many messages are missed. */
+        long readNextHead() {
+            whole.beginSegment();
+            whole.head().forEach(part -> repaired.apply(whole.logEnd(), 0, part));
+            return repaired.settleMissing();
+        }
+    }
+
+    /** Where in the log the messages stand that a subscription waits for, in their order. */
+    private static List<Long> entriesOf(Subscription subscription, int priority) {
+        List<Long> entries = new ArrayList<>();
+        Row row = new Row();
+        for (long place : TestState.waiting(subscription, priority)) {
+            subscription.destination().lane(priority).logged().read(place, row);
+            entries.add(row.physicalOffset());
+        }
+        return entries;
+    }
+
+    private static void step(Logs logs, Subscription of, Random random) {
+        int priority = random.nextInt(3);
+        long end = logs.whole.state.nextQueueOffset(of.destination().id(), priority);
+        boolean isLost = random.nextInt(4) == 0;
+        if (end == 0 || random.nextInt(3) > 0) logs.store(of.destination(), priority, isLost);
+        else logs.append(new Settled(of.id(), priority, OffsetRanges.of(random.nextLong(end))), isLost);
+    }
+
+    @Test
+    void eachSubscriptionGetsTheWholeMessagesItWaitsFor() {
+        for (long seed = 1; seed <= 50; seed++) {
+            Random random = new Random(seed);
+            Logs logs = new Logs();
+            Destination prices = logs.whole.topic("prices");
+            List<Subscription> all = List.of(
+                    logs.whole.queue("orders").onlySubscription(),
+                    logs.whole.durable(prices, "eu"),
+                    logs.whole.durable(prices, "us"));
+            for (int left = 1 + random.nextInt(80); left > 0; left--) step(logs, all.get(random.nextInt(3)), random);
+            long missed = logs.readNextHead();
+            long lost = 0;
+            for (Subscription each : all) {
+                for (int priority = 0; priority < 3; priority++) {
+                    List<Long> expected = entriesOf(each, priority);
+                    lost += expected.stream().filter(logs.lost::contains).count();
+                    expected.removeAll(logs.lost);
+                    assertThat(entriesOf(logs.repaired.durableSubscription(each.id()), priority))
+                            .as("seed %d", seed)
+                            .isEqualTo(expected);
+                }
+            }
+            assertThat(missed).as("seed %d", seed).isEqualTo(lost);
+        }
+    }
+
+    @Test
+    void aDelayedMessageGoesToItsRealQueue() {
+        Logs logs = new Logs();
+        logs.storeDelayed(logs.whole.queue("orders"));
+        logs.readNextHead();
+        assertThat(logs.repaired.find(false, "orders").delayedMessages()).isEqualTo(1);
+        assertThat(logs.repaired.schedule().due(5_000, 10).size()).isEqualTo(1);
+    }
+
+    @Test
+    void messagesOfADeletedQueueDoNotComeBack() {
+        Logs logs = new Logs();
+        Destination gone = logs.whole.queue("gone");
+        logs.store(gone, 4, false);
+        logs.storeDelayed(gone);
+        logs.append(new DestinationDeleted(gone.id()), true);
+        assertThat(logs.readNextHead()).isZero();
+        assertThat(logs.repaired.destinations()).isEmpty();
+        assertThat(logs.repaired.schedule().size()).isZero();
+        assertThat(logs.repaired.schedule().due(5_000, 10).size()).isZero();
+    }
+
+    /** The two have one id, so that the stand-in's deletion would be the real queue's. */
+    @Test
+    void theNextCheckpointKeepsTheRealQueue() {
+        Logs logs = new Logs();
+        Destination orders = logs.whole.queue("orders");
+        logs.store(orders, 4, false);
+        logs.readNextHead();
+        CheckpointCodec.Changed changed = logs.repaired.drainChanged();
+        CatalogKey record = new CatalogKey("destination", orders.id());
+        assertThat(changed.puts()).containsKey(record);
+        assertThat(changed.deletes()).doesNotContain(record);
+        assertThat(logs.repaired.find(false, Destination.STAND_IN_PREFIX + orders.id()))
+                .isNull();
+    }
+}
