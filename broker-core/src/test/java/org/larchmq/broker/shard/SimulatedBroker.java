@@ -3,6 +3,7 @@ package org.larchmq.broker.shard;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -149,6 +150,11 @@ public final class SimulatedBroker {
                 .findFirst()
                 .orElseThrow();
         disk.flipBit(first, (physicalOffset + 80) * Byte.SIZE);
+    }
+
+    /** Tells the shard where each range begins and ends that repair has given up, as its scrub does. */
+    public void settleGivenUp(NavigableMap<Long, Long> holes) {
+        shard.settleGivenUp(holes);
     }
 
     /** How much of something bounded is used. */
