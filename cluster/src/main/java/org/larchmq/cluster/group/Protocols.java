@@ -46,6 +46,7 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
         tcp.setExternalAddr(InetAddress.getByName(advertisedHost));
         tcp.setBindPort(settings.port());
         tcp.setPortRange(0);
+        tcp.setBundlerType("transfer-queue"); // the default keeps large buffers for each address that a peer invents
         tcp.setPeerAddrReadTimeout(3_000);
         tcp.enableSuspectEvents(true);
         tcp.getThreadPool().setMaxThreads(16);
