@@ -24,9 +24,7 @@ public interface QuorumLog {
     int epochBefore(long offset);
 
     /** Whether an entry ends at an offset that another replica names. Cheap near the end of the log. */
-    default boolean isPlace(long offset) {
-        return true;
-    }
+    boolean isPlace(long offset);
 
     /** Where the last epoch up to a given one ends; epoch -1 when all that is left is later. */
     LogEnd endOf(int epoch);

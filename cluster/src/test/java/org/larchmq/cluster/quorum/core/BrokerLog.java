@@ -354,6 +354,11 @@ final class BrokerLog implements DiskLog {
     }
 
     @Override
+    public boolean isPlace(long offset) {
+        return quorumLog.isPlace(offset);
+    }
+
+    @Override
     public LogEnd endOf(int epoch) {
         return quorumLog.endOf(epoch);
     }

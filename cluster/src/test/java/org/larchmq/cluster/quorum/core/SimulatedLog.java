@@ -162,6 +162,12 @@ final class SimulatedLog implements DiskLog {
         return offset > start && offset <= endOffset() ? get(offset - 1).epoch : -1;
     }
 
+    /** An entry takes one place, so no offset lies inside one. */
+    @Override
+    public boolean isPlace(long offset) {
+        return true;
+    }
+
     @Override
     public LogEnd endOf(int epoch) {
         for (long end = endOffset(); end > start; end--) {
