@@ -17,17 +17,23 @@ final class TlsSockets extends DefaultSocketFactory {
     private static final int HANDSHAKE_SILENCE_MILLIS = 3_000;
 
     private final MutualTls tls;
+    private final int handshakeSilenceMillis;
 
     TlsSockets(MutualTls tls) {
+        this(tls, HANDSHAKE_SILENCE_MILLIS);
+    }
+
+    TlsSockets(MutualTls tls, int handshakeSilenceMillis) {
         super(null, null); // any other kind of socket fails, and is not made without TLS
         this.tls = tls;
+        this.handshakeSilenceMillis = handshakeSilenceMillis;
     }
 
     @Override
     public Socket createSocket(String service) throws IOException {
         SSLSocket socket = (SSLSocket) tls.context().getSocketFactory().createSocket();
         socket.setSSLParameters(MutualTls.parameters());
-        socket.setSoTimeout(HANDSHAKE_SILENCE_MILLIS);
+        socket.setSoTimeout(handshakeSilenceMillis);
         socket.addHandshakeCompletedListener(completed -> permitSilence(socket));
         return socket;
     }

@@ -1,12 +1,14 @@
 package org.larchmq.cluster.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +24,13 @@ import org.larchmq.tls.SelfSigned;
 /** JGroups has one thread that accepts connections, and one that sends to all members: no peer may keep them. */
 @Timeout(120)
 class TlsSocketsTest {
+    private MutualTls tls;
     private TlsSockets sockets;
 
     @BeforeEach
     void makeCertificate(@TempDir Path directory) throws IOException {
-        sockets = new TlsSockets(new MutualTls(SelfSigned.write(directory, List.of("127.0.0.1"), 1), List.of()));
+        tls = new MutualTls(SelfSigned.write(directory, List.of("127.0.0.1"), 1), List.of());
+        sockets = new TlsSockets(tls);
     }
 
     @Test
@@ -53,7 +57,18 @@ class TlsSocketsTest {
     }
 
     @Test
-    void aHandshakeWithASilentPeerHasATimeLimit() throws IOException {
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a read of a socket ignores interrupts
+    void aHandshakeWithASilentPeerIsGivenUp() throws IOException {
+        try (SSLSocket member = (SSLSocket) new TlsSockets(tls, 50).createSocket("");
+                ServerSocket silent = new ServerSocket()) {
+            silent.bind(new InetSocketAddress("127.0.0.1", 0));
+            member.connect(silent.getLocalSocketAddress());
+            assertThatThrownBy(member::startHandshake).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    @Test
+    void aHandshakeHasATimeLimitByDefault() throws IOException {
         try (Socket member = sockets.createSocket("")) {
             assertThat(member.getSoTimeout()).isPositive();
         }
