@@ -54,6 +54,7 @@ final class FakeBroker implements AutoCloseable {
     private int heartbeatMillis;
     private int protocolVersion = Protocol.VERSION;
     private int compressions;
+    private long clockBehindMillis;
     private volatile ClusterView cluster = ClusterView.ALONE;
     private volatile RedirectFrame leader;
     private volatile String noLeader;
@@ -86,6 +87,11 @@ final class FakeBroker implements AutoCloseable {
 
     FakeBroker heartbeat(int millis) {
         heartbeatMillis = millis;
+        return this;
+    }
+
+    FakeBroker clockBehind(long millis) {
+        clockBehindMillis = millis;
         return this;
     }
 
@@ -257,7 +263,7 @@ final class FakeBroker implements AutoCloseable {
                 heartbeatMillis,
                 0,
                 compressions,
-                System.currentTimeMillis(),
+                System.currentTimeMillis() - clockBehindMillis,
                 cluster);
         return out -> welcome.encode(out);
     }

@@ -574,6 +574,18 @@ class ReceivingTest {
     }
 
     @Test
+    void aClockThatIsAheadLetsNoMessageOvertakeAnother() throws Exception {
+        broker.clockBehind(TimeUnit.HOURS.toMillis(1));
+        Session session = session("", Session.AUTO_ACKNOWLEDGE);
+        MessageConsumer consumer = consumer(session);
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.expiringAt(System.currentTimeMillis() - 1), Encoded.text("lasting"));
+        assertThat(text(consumer.receive(10_000))).isEqualTo("expiring");
+        assertThat(text(consumer.receive(10_000))).isEqualTo("lasting");
+    }
+
+    @Test
     void aSubscriberOnDemandAsksForTheNextMessageAfterItHasDroppedOne() throws Exception {
         Session session = session("&prefetch=0", Session.AUTO_ACKNOWLEDGE);
         session.createConsumer(session.createTopic("t")).setMessageListener(message -> {
