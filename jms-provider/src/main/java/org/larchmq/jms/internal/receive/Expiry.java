@@ -1,14 +1,16 @@
 package org.larchmq.jms.internal.receive;
 
 import java.util.concurrent.TimeUnit;
+import org.larchmq.jms.internal.net.BrokerTime;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.time.Clock;
 
 /**
  * Decides whether a message has expired since the broker sent it. By the broker's clock it had not, and a local clock
  * that is ahead must not destroy it; the local clock decides alone only if the application wants that. Otherwise a
- * message that was alive by both clocks when it came, and has expired by the local one since, is given back for the
- * broker to decide. If the broker delivers it again, the clocks disagree, and the message is handed over.
+ * message that was alive when it came, and has expired since by the broker's time ({@link BrokerTime}), is given back
+ * for the broker to decide. The local clock would not do: a message that the broker still holds alive comes again, after
+ * later ones of its key. If that happens because a clock was set, the message is handed over.
  *
  * @param isByThisClock whether the local clock decides alone (option discardExpired)
  */
@@ -16,10 +18,10 @@ public record Expiry(boolean isByThisClock, Clock clock) {
     /** How long a message can be under way, or the broker's clock be behind. */
     private static final long TOLERANCE_MILLIS = 250;
 
-    /** Whether the message has expired by the local clock while it waited here, and not before. */
-    boolean wasOutlivedHere(Delivered message) {
+    /** Whether the message has expired by the broker's time while it waited here, and not before. */
+    boolean wasOutlivedHere(Delivered message, BrokerTime time) {
         if (isByThisClock) return false;
-        long now = clock.currentTimeMillis();
+        long now = time.currentTimeMillis();
         long expiration = message.expirationMillis();
         if (expiration == 0 || expiration >= now) return false;
         return expiration >= now - waitedMillis(message) - TOLERANCE_MILLIS;

@@ -45,7 +45,7 @@ final class MessageCheck {
     /** A message that the broker does not track is dropped instead, after it has waited for its whole time to live. */
     private boolean passesOver(ConsumerInbox consumer, Delivered message) {
         if (consumer.isTracked()) {
-            if (!expiry.wasOutlivedHere(message)) return false;
+            if (!expiry.wasOutlivedHere(message, binding.transport().time())) return false;
             acknowledger.outlived(consumer, message);
         } else {
             if (!expiry.hasWaitedItsLife(message)) return false;
