@@ -598,6 +598,19 @@ class ReceivingTest {
     }
 
     @Test
+    void aListenerWhoseWholePrefetchHasExpiredGrantsCreditAgain() throws Exception {
+        Session session = session("&prefetch=2", Session.AUTO_ACKNOWLEDGE);
+        session.createConsumer(session.createTopic("t")).setMessageListener(message -> {});
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        broker.deliver(1, 1, 1, Encoded.expiringAt(1), Encoded.expiringAt(1));
+
+        ByteReader credit = broker.expect(FrameType.CREDIT).body();
+        credit.getInt();
+        assertThat(credit.getInt()).isEqualTo(2);
+    }
+
+    @Test
     void aMessageThatIsPutBackEarnsCreditOnce() throws Exception {
         Session session = session("&prefetch=4", Session.AUTO_ACKNOWLEDGE);
         LarchConsumer consumer = (LarchConsumer) consumer(session);
