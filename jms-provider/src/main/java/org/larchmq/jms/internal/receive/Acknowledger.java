@@ -169,9 +169,10 @@ public final class Acknowledger implements Flusher.Watch {
         givesBack = true;
     }
 
-    /** Drops a message that the broker does not track. */
+    /** Drops a message that the broker does not track. No hand-over may follow that would send its credit. */
     void dropped(ConsumerInbox consumer, Delivered message) {
         count(consumer, message);
+        givesBack |= consumer.isCreditDue();
     }
 
     private void settle(ConsumerInbox consumer, Delivered message) {
