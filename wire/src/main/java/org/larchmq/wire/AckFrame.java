@@ -6,7 +6,7 @@ package org.larchmq.wire;
  * <pre>
  * | bytes | field            | meaning                                                                    |
  * |     4 | requestId        | 0: no answer wanted; otherwise REPLY follows when it is as durable as a send |
- * |     1 | flags            | {@link #SEEN}, {@link #RECALLED}                                           |
+ * |     1 | flags            | {@link #SEEN}, {@link #RECALLED}, {@link #WITH_FOLLOWERS}                  |
  * |     2 | groups           | number of consumers that follow                                            |
  * |       | per group        |                                                                            |
  * |     4 |   consumerId     |                                                                            |
@@ -25,6 +25,12 @@ public final class AckFrame {
 
     /** RETURN: the answer to RECALL, with one group; no ranges when nothing unseen was left. */
     public static final int RECALLED = 2;
+
+    /**
+     * RETURN, together with {@link #SEEN}: the broker also takes back, unseen, the later deliveries that have the key of one
+     * of these messages. The REPLY follows all of those, and comes before any of them is delivered again.
+     */
+    public static final int WITH_FOLLOWERS = 4;
 
     /** The size of a group without its ranges. */
     public static final int GROUP_BYTES = 16;

@@ -2,6 +2,7 @@ package org.larchmq.broker.consume;
 
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.delivery.Consumer;
+import org.larchmq.broker.delivery.Followers;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
@@ -48,20 +49,25 @@ public final class SessionSettlements {
     }
 
     public void giveBack(int requestId, Deliveries deliveries, GivenBack how) {
+        boolean withFollowers = how == GivenBack.SEEN_WITH_FOLLOWERS;
+        boolean seen = withFollowers || how == GivenBack.SEEN;
         for (int group = 0; group < deliveries.groups(); group++) {
             Consumer consumer = consumers.find(deliveries.consumerId(group));
             if (consumer == null) continue;
             consumer.handed(deliveries.lastSeen(group));
+            Followers followers = new Followers(consumer);
             int given = 0;
             int end = deliveries.rangesEnd(group);
             for (int range = deliveries.firstRange(group); range < end; range++) {
-                given += room.redeliveries.giveBack(
-                        consumer, deliveries.from(range), deliveries.count(range), how == GivenBack.SEEN);
+                if (withFollowers) followers.addKeysOf(deliveries.from(range), deliveries.count(range));
+                given += room.redeliveries.giveBack(consumer, deliveries.from(range), deliveries.count(range), seen);
             }
+            followers.giveBack(room.redeliveries);
             if (how == GivenBack.RECALLED) consumer.feed().recallAnswered(consumer, given > 0);
             else if (given > 0) consumer.feed().consumerReady(); // it may have held all that it may
         }
-        if (requestId != 0) output.answered(requestId, Answer.DONE);
+        if (requestId != 0 && withFollowers) output.doneWhenDelivered(requestId);
+        else if (requestId != 0) output.answered(requestId, Answer.DONE);
         consumers.forgetEmptyHanded();
         cycle.schedule();
     }

@@ -141,6 +141,7 @@ final class HandOver {
     void send(Consumer consumer, int priority, long offset, boolean inMemory, int count) {
         HeldMessages held = consumer.held();
         int creditBytes = message.creditBytes();
+        int keyHash = consumer.isUntracked() ? 0 : message.keyHash();
         consumer.link()
                 .deliver(consumer.id(), held.nextSequence(), count, message.ref(), dispatcher.trailOf(subscription));
         consumer.useCredit(creditBytes);
@@ -152,7 +153,7 @@ final class HandOver {
             subscription.destination().count(Traffic.Event.ACKNOWLEDGED, 1);
             settle(priority, offset, inMemory);
         } else {
-            held.add(offset, priority, inMemory);
+            held.add(offset, priority, inMemory, keyHash);
         }
     }
 

@@ -13,6 +13,7 @@ final class HeldMessages {
 
     private long[] queueOffset = new long[SMALLEST];
     private byte[] where = new byte[SMALLEST];
+    private int[] keyHash = new int[SMALLEST];
     private long first = 1;
     private long next = 1;
     private int held;
@@ -31,11 +32,13 @@ final class HeldMessages {
         return held;
     }
 
-    void add(long offset, int priority, boolean inMemory) {
+    /** @param hash of the message's key; 0 for none */
+    void add(long offset, int priority, boolean inMemory, int hash) {
         if (next - first == queueOffset.length) resize(queueOffset.length * 2);
         int index = index(next++);
         queueOffset[index] = offset;
         where[index] = (byte) (inMemory ? priority | IN_MEMORY : priority);
+        keyHash[index] = hash;
         held++;
     }
 
@@ -60,6 +63,11 @@ final class HeldMessages {
 
     boolean inMemory(long sequence) {
         return (where[index(sequence)] & IN_MEMORY) != 0;
+    }
+
+    /** Hash of the message's key; 0 for none. Means nothing for a sequence that is not held. */
+    int keyHash(long sequence) {
+        return keyHash[index(sequence)];
     }
 
     void remove(long sequence) {
@@ -93,12 +101,15 @@ final class HeldMessages {
     private void resize(int length) {
         long[] offsets = new long[length];
         byte[] places = new byte[length];
+        int[] hashes = new int[length];
         for (long sequence = first; sequence < next; sequence++) {
             int to = (int) sequence & (length - 1);
             offsets[to] = queueOffset[index(sequence)];
             places[to] = where[index(sequence)];
+            hashes[to] = keyHash[index(sequence)];
         }
         queueOffset = offsets;
         where = places;
+        keyHash = hashes;
     }
 }

@@ -32,6 +32,7 @@ final class StoredMessage {
     private int holderId;
     private String publisher;
     private int payloadAt;
+    private int keyHashOfRow;
     private int reads;
 
     StoredMessage(CommitLog log) {
@@ -61,7 +62,7 @@ final class StoredMessage {
 
     /** Hash of the key of the loaded message; 0 for none. */
     int keyHash() {
-        return groupId.hash(buffer, at);
+        return keyHashOfRow > RowFlags.KEY_IN_MESSAGE ? keyHashOfRow : groupId.hash(buffer, at);
     }
 
     /**
@@ -71,6 +72,7 @@ final class StoredMessage {
      */
     void load(Lane lane, long queueOffset, boolean inMemory) {
         reads++;
+        keyHashOfRow = inMemory ? 0 : RowFlags.keyHash(row.flags());
         if (inMemory) {
             MemoryQueue.Message message = lane.inMemory().get(queueOffset);
             buffer = message.bytes();

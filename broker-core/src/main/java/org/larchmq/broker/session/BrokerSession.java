@@ -72,6 +72,11 @@ public interface BrokerSession {
         UNSEEN,
         /** The application has seen it: this was an attempt to deliver. */
         SEEN,
+        /**
+         * As {@link #SEEN}; and the consumer's later deliveries with the same JMSXGroupID go back unseen, whether they have
+         * reached the client or not. The answer follows all of them, and comes before any of them is delivered again.
+         */
+        SEEN_WITH_FOLLOWERS,
         /** The answer to {@link SessionOutput#recall}, with one group; without ranges when nothing unseen was left. */
         RECALLED
     }

@@ -15,7 +15,7 @@ class ConsumerTest {
     private final Consumer consumer = TestConsumer.of(1, link, "", MOST);
 
     private void hold(int messages) {
-        for (int i = 0; i < messages; i++) consumer.held().add(i, 4, false);
+        for (int i = 0; i < messages; i++) consumer.held().add(i, 4, false, 0);
     }
 
     @Test

@@ -18,7 +18,7 @@ class HeldMessagesTest {
                 for (int i = random.nextInt(5_000); i > 0; i--) {
                     long offset = random.nextInt(1_000_000);
                     model.put(held.nextSequence(), offset);
-                    held.add(offset, (int) (offset % 10), offset % 2 == 0);
+                    held.add(offset, (int) (offset % 10), offset % 2 == 0, 0);
                 }
                 for (int i = random.nextInt(6_000); i > 0 && !model.isEmpty(); i--) {
                     Long sequence = random.nextInt(4) == 0
@@ -46,7 +46,7 @@ class HeldMessagesTest {
     @Test
     void aRingThatWasLargeOnceGivesItsMemoryBackWhileSomeAreStillHeld() {
         HeldMessages held = new HeldMessages();
-        for (int i = 0; i < 100_000; i++) held.add(i, 4, false);
+        for (int i = 0; i < 100_000; i++) held.add(i, 4, false, 0);
         for (long sequence = 1; sequence < 99_999; sequence++) held.remove(sequence);
         assertThat(held.capacity()).isLessThanOrEqualTo(2_048);
         assertThat(held.queueOffset(99_999)).isEqualTo(99_998);

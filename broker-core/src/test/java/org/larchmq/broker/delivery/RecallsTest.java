@@ -26,7 +26,7 @@ class RecallsTest {
         for (int each : messages) {
             Consumer consumer = TestConsumer.of(consumers.size() + 1, link, "", 100);
             consumers.add(consumer);
-            for (int i = 0; i < each; i++) consumer.held().add(i, 4, false);
+            for (int i = 0; i < each; i++) consumer.held().add(i, 4, false, 0);
             if (each > 0) consumer.served();
         }
     }

@@ -238,6 +238,11 @@ public final class SimulatedClient implements SessionOutput {
         session.giveBack(request(then), deliveriesOf(ranges), seen ? GivenBack.SEEN : GivenBack.UNSEEN);
     }
 
+    /** The deliveries have failed, and the broker is to take back those behind them that have their keys. */
+    public void giveBackWithFollowers(Consumer<Reply> then, long[]... ranges) {
+        session.giveBack(request(then), deliveriesOf(ranges), GivenBack.SEEN_WITH_FOLLOWERS);
+    }
+
     /** The answer to a recall: gives back so many deliveries; 0 for none. */
     public void answerRecall(int consumerId, long from, int count) {
         Deliveries given = new Deliveries().of(consumerId, 0);
