@@ -14,10 +14,12 @@ final class Attempts {
     static final int MOST = 65_535;
 
     private final TreeMap<Integer, OffsetSet> byCount = new TreeMap<>(); // none of them empty
+    /** No message past this offset was tried: new messages, which are most, need no search. */
+    private long last = -1;
 
     /** 0 when it was never tried. */
     int of(long queueOffset) {
-        if (byCount.isEmpty()) return 0;
+        if (queueOffset > last || byCount.isEmpty()) return 0;
         for (Map.Entry<Integer, OffsetSet> tried : byCount.entrySet()) {
             if (tried.getValue().contains(queueOffset)) return tried.getKey();
         }
@@ -28,6 +30,7 @@ final class Attempts {
     void add(long queueOffset) {
         int before = of(queueOffset);
         if (before == MOST) return;
+        last = byCount.isEmpty() ? queueOffset : Math.max(last, queueOffset);
         if (before > 0) {
             OffsetSet set = byCount.get(before);
             set.remove(queueOffset);
@@ -52,6 +55,7 @@ final class Attempts {
 
     void decode(ByteReader in) {
         byCount.clear();
+        last = Long.MAX_VALUE; // unknown until all of them are settled
         for (int left = in.getCount(8); left > 0; left--) {
             int count = in.getInt();
             OffsetSet set = new OffsetSet();
