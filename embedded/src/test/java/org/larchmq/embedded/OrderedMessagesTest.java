@@ -110,6 +110,43 @@ class OrderedMessagesTest {
         received.values().forEach(texts -> assertThat(texts).isSorted());
     }
 
+    @Test
+    void listenersThatRecoverKeepTheOrderOfEachKey() throws Exception {
+        for (int i = 0; i < 300; i++) send("k" + i % 7, String.format("%03d", i));
+        Map<String, List<String>> received = new ConcurrentHashMap<>();
+        AtomicInteger redelivered = new AtomicInteger();
+        CountDownLatch left = new CountDownLatch(300);
+        List<JMSContext> contexts = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            JMSContext context = broker.connectionFactory().createContext();
+            contexts.add(context);
+            context.createConsumer(orders).setMessageListener(message -> {
+                if (failsOnce(message, redelivered)) {
+                    context.recover();
+                } else {
+                    note(message, received);
+                    left.countDown();
+                }
+            });
+        }
+        assertThat(left.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+        contexts.forEach(JMSContext::close);
+        received.values().forEach(texts -> assertThat(texts).isSorted().doesNotHaveDuplicates());
+        assertThat(redelivered).hasValue(30);
+    }
+
+    /** Whether this is the first delivery of every tenth message. Counts the messages that are flagged. */
+    private static boolean failsOnce(Message message, AtomicInteger redelivered) {
+        try {
+            String text = message.getBody(String.class);
+            if (!message.getJMSRedelivered()) return text.endsWith("0");
+            redelivered.incrementAndGet();
+            return false;
+        } catch (JMSException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static void note(Message message, Map<String, List<String>> received) {
         try {
             String key = message.getStringProperty("JMSXGroupID");

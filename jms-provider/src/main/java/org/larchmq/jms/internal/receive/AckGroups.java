@@ -1,5 +1,7 @@
 package org.larchmq.jms.internal.receive;
 
+import java.util.List;
+import java.util.function.Function;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.wire.FrameType;
 
@@ -21,6 +23,17 @@ final class AckGroups {
         int mark = type.begin(out);
         out.putInt(requestId).putByte(flags);
         return new AckGroups(out, mark);
+    }
+
+    /** Writes a RETURN of some ranges of each consumer, and clears these ranges. */
+    static void giveBack(ByteWriter out, int flags, List<ConsumerInbox> all, Function<ConsumerInbox, AckRanges> which) {
+        AckGroups back = begin(out, FrameType.RETURN, 0, flags);
+        for (ConsumerInbox consumer : all) {
+            AckRanges ranges = which.apply(consumer);
+            back.add(consumer.id(), consumer.lastSeen(), ranges);
+            ranges.clear();
+        }
+        back.end();
     }
 
     /** Writes groups into another frame, such as COMMIT. */

@@ -169,17 +169,28 @@ public final class Acknowledger implements Flusher.Watch {
         givesBack = true;
     }
 
-    /** Drops a message that the broker does not track. No hand-over may follow that would send its credit. */
+    /** Takes note that a message has failed with its key. In AUTO_ACKNOWLEDGE it leaves like an acknowledgement. */
+    void failed(ConsumerInbox consumer) {
+        collect(consumer);
+        givesBack |= !pace.isConfirmed();
+        binding.transport().outbound().flusher().activate();
+    }
+
+    /** Drops a message that the broker does not track, or takes back. No hand-over may follow to send its credit. */
     void dropped(ConsumerInbox consumer, Delivered message) {
         count(consumer, message);
         givesBack |= consumer.isCreditDue();
     }
 
     private void settle(ConsumerInbox consumer, Delivered message) {
-        if (collected++ == 0) firstCollectedNanos = clock.nanoTime();
+        collect(consumer);
         window.settle();
-        markDirty(consumer);
         consumer.settled().add(message.sequence());
+    }
+
+    private void collect(ConsumerInbox consumer) {
+        if (collected++ == 0) firstCollectedNanos = clock.nanoTime();
+        markDirty(consumer);
     }
 
     private void count(ConsumerInbox consumer, Delivered message) {
@@ -266,6 +277,7 @@ public final class Acknowledger implements Flusher.Watch {
         }
         if (givesBack) encodeReturns();
         for (ConsumerInbox consumer : dirty) {
+            consumer.failed().encode(consumer.id(), consumer.lastSeen(), binding.transport(), frames);
             consumer.settled().clear();
             consumer.setDirty(false);
             if (consumer.isCreditDue() && !isWithheld(consumer)) returnCredit(consumer);
@@ -276,18 +288,8 @@ public final class Acknowledger implements Flusher.Watch {
     }
 
     private void encodeReturns() {
-        AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
-        for (ConsumerInbox consumer : dirty) {
-            seen.add(consumer.id(), consumer.lastSeen(), consumer.unreadable());
-            consumer.unreadable().clear();
-        }
-        seen.end();
-        AckGroups unseen = AckGroups.begin(frames, FrameType.RETURN, 0, 0);
-        for (ConsumerInbox consumer : dirty) {
-            unseen.add(consumer.id(), consumer.lastSeen(), consumer.outlived());
-            consumer.outlived().clear();
-        }
-        unseen.end();
+        AckGroups.giveBack(frames, AckFrame.SEEN, dirty, ConsumerInbox::unreadable);
+        AckGroups.giveBack(frames, 0, dirty, ConsumerInbox::outlived);
         givesBack = false;
     }
 

@@ -22,6 +22,8 @@ import org.larchmq.message.ByteWriter;
  * | settled      | consumed in an automatic mode                   | acknowledged with the next flush                  |
  * | unreadable   | this client cannot read it                      | given back with the next flush, as after an attempt |
  * | outlived     | it expired while it waited here                 | given back with the next flush, unseen            |
+ * | failed       | its listener has recovered, and it has a key    | given back with the next flush; see FailedKeys    |
+ * | a follower   | an earlier one of its key has failed            | dropped in its turn: the broker takes it back     |
  * </pre>
  */
 public final class ConsumerInbox implements ReturnNotes {
@@ -38,6 +40,7 @@ public final class ConsumerInbox implements ReturnNotes {
     private final AckRanges settled = new AckRanges();
     private final AckRanges unreadable = new AckRanges();
     private final AckRanges outlived = new AckRanges();
+    private final FailedKeys failed = new FailedKeys();
     private Delivered current;
     private JMSException refusal;
     private long lastSeen;
@@ -122,6 +125,7 @@ public final class ConsumerInbox implements ReturnNotes {
         settled.clear();
         unreadable.clear();
         outlived.clear();
+        failed.connectionLost();
         credit.connectionLost();
         current = null;
         lastSeen = 0;
@@ -133,6 +137,7 @@ public final class ConsumerInbox implements ReturnNotes {
     // Buffered messages.
 
     void add(DeliveryBatch batch) {
+        failed.arrived(batch);
         buffer.add(batch);
         credit.setDemanded(false);
     }
@@ -186,6 +191,14 @@ public final class ConsumerInbox implements ReturnNotes {
         if (current == null || !tracked) return;
         addDelivered(current);
         current = null;
+    }
+
+    /** Marks the current message to be given back with its followers. Returns false when that is not possible. */
+    boolean failCurrent() {
+        boolean hasStream = tracked && !lent && !isOnDemand() && !closed && failure == null;
+        if (current == null || !hasStream || !notes.isEmpty() || !failed.add(current)) return false;
+        current = null;
+        return true;
     }
 
     /** Drops what is buffered. Returns the messages' numbers, so that they can be given back. */
@@ -285,6 +298,10 @@ public final class ConsumerInbox implements ReturnNotes {
 
     AckRanges outlived() {
         return outlived;
+    }
+
+    FailedKeys failed() {
+        return failed;
     }
 
     /** Returns once why the listener does not get a message; null when it gets the current one. */

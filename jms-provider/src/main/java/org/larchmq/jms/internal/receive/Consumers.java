@@ -36,6 +36,12 @@ final class Consumers implements Iterable<ConsumerInbox> {
         return new ArrayList<>(all);
     }
 
+    /** Whether the application has been handed messages that it must acknowledge. */
+    boolean haveDelivered() {
+        for (ConsumerInbox consumer : all) if (!consumer.delivered().isEmpty()) return true;
+        return false;
+    }
+
     /** Writes what the application has been handed and must acknowledge. */
     void addDelivered(AckGroups groups) {
         for (ConsumerInbox consumer : all) groups.add(consumer.id(), consumer.lastSeen(), consumer.delivered());

@@ -16,6 +16,7 @@ public final class ListenerFeed {
     private final Binding binding;
     private final InboxLock lock;
     private final Gate gate;
+    private final Consumers consumers;
     private final ReadyConsumers ready;
     private final Acknowledger acknowledger;
     private final Announcements announcements;
@@ -28,6 +29,7 @@ public final class ListenerFeed {
         binding = state.binding();
         lock = state.lock();
         gate = state.gate();
+        consumers = state.consumers();
         ready = state.ready();
         acknowledger = state.acknowledger();
         announcements = new Announcements(binding);
@@ -166,6 +168,23 @@ public final class ListenerFeed {
         try {
             Delivered current = consumer.current();
             if (current != null && consumer.isTracked()) consumer.notes().failed(current.sequence(), thrown);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Recovers without a round trip, if the caller is a listener in an automatic mode whose message has a key; see {@link
+     * FailedKeys}. Returns false when nothing was done, and {@link Redelivery#returnAll()} must follow.
+     */
+    public boolean recoverKey() {
+        lock.lock();
+        try {
+            ConsumerInbox running = ready.running();
+            if (running == null || !acknowledger.isAutomatic() || !isConnected()) return false;
+            if (consumers.haveDelivered() || !running.failCurrent()) return false;
+            acknowledger.failed(running);
+            return true;
         } finally {
             lock.unlock();
         }

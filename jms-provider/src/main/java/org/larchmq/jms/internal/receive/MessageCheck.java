@@ -26,8 +26,12 @@ final class MessageCheck {
         this.expiry = expiry;
     }
 
-    /** Gives the message back if it has expired here, or if no client can read it. Returns whether it did. */
+    /** Gives the message back if its key has failed, it has expired here, or no client can read it. Returns whether it did. */
     boolean givesBack(ConsumerInbox consumer, Delivered message) {
+        if (consumer.failed().isFollower(message)) {
+            acknowledger.dropped(consumer, message);
+            return true;
+        }
         if (message.expirationMillis() != 0 && passesOver(consumer, message)) return true;
         if (message.isDeadLetter() || message.deliveryCount() > ATTEMPTS_TO_READ) return false;
         String damage = damage(message);

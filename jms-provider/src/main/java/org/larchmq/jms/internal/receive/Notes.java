@@ -51,6 +51,10 @@ final class Notes {
         clear();
     }
 
+    boolean isEmpty() {
+        return bySequence.isEmpty();
+    }
+
     void clear() {
         bySequence.clear();
         mostKept = LEAST_KEPT;

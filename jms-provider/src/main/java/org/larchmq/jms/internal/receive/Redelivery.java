@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Gives messages back so that they are delivered again: for recover, rollback, and a listener that has failed. First the
  * credit is revoked, so that nothing more is under way; then the messages go to the broker, seen and unseen ones, which
  * delivers all of them again for new credit. They keep their order because everything goes back; if all that were seen have
- * a key (JMSXGroupID), it is enough that the others with these keys go back with them.
+ * a key (JMSXGroupID), it is enough that the others with these keys go back with them. A listener in an automatic mode that
+ * recovers one such message does not come here: see {@link FailedKeys}.
  *
  * <p>A consumer whose messages the broker does not track gets its current message again from here.
  */

@@ -330,7 +330,7 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     public void recover() throws JMSException {
         core.checkOpen();
         if (getTransacted()) throw JmsErrors.illegalState("a transacted session is rolled back, not recovered");
-        core.parts().redelivery().returnAll();
+        if (!core.parts().feed().recoverKey()) core.parts().redelivery().returnAll();
     }
 
     @Override
