@@ -126,16 +126,18 @@ public final class Outbound {
 
     /** Appends frames without waiting for room and leaves the writing to the flusher, as the thread that reads must. */
     public void appendUrgent(Consumer<ByteWriter> frames) {
+        appendWithoutWaiting(frames);
+        flusher.wake();
+    }
+
+    /** Appends frames without waiting for room. The caller must {@link #flush} them. */
+    public void appendWithoutWaiting(Consumer<ByteWriter> frames) {
         lock.lock();
         try {
-            if (failure != null) return;
-            batch.close(pending);
-            frames.accept(pending);
-            somethingPending = true;
+            if (failure == null) appendNow(frames);
         } finally {
             lock.unlock();
         }
-        flusher.wake();
     }
 
     /**
@@ -326,10 +328,7 @@ public final class Outbound {
         }
     }
 
-    /**
-     * Makes what is pending leave soon, for frames that no thread waits for: writes them when there are many or when
-     * little is under way, and otherwise leaves them to the flusher.
-     */
+    /** Writes frames that no thread waits for if they are many or little is under way; otherwise the flusher does. */
     public void flushSoon() {
         boolean self;
         lock.lock();

@@ -22,7 +22,7 @@ final class Announcements {
         unflushed = binding.transport();
         int id = consumer.id();
         long sequence = message.sequence();
-        unflushed.outbound().appendUrgent(out -> {
+        unflushed.outbound().appendWithoutWaiting(out -> {
             int mark = FrameType.SEEN.begin(out);
             out.putInt(id).putLong(sequence);
             FrameType.end(out, mark);
