@@ -17,7 +17,8 @@ class DestinationRecordsTest {
     private List<Destination> fromBothRecords() {
         shard.checkpoint();
         shard.beginSegment();
-        return List.of(shard.restored().destination(prices.id()), shard.rebuilt().destination(prices.id()));
+        return List.of(
+                shard.restored().destination(prices.id()), shard.rebuilt().destination(prices.id()));
     }
 
     /** Other terms would make it another subscription (8.3); an earlier beginning would give it more (7.9). */

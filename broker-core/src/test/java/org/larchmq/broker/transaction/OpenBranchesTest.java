@@ -94,7 +94,8 @@ class OpenBranchesTest {
         assertThat(broker.shard.state().openTransactions().before(Long.MAX_VALUE, 1))
                 .as("what it had staged")
                 .isEmpty();
-        assertThat(broker.answer(then -> other.startBranch(id(1), false, 1, 0, then)).code())
+        assertThat(broker.answer(then -> other.startBranch(id(1), false, 1, 0, then))
+                        .code())
                 .as("its id is free")
                 .isEqualTo(ErrorCode.OK);
     }
