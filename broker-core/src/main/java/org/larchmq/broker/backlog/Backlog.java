@@ -118,6 +118,10 @@ public final class Backlog {
             bytes -= unconfirmedBytes;
         } else if (arrived != unconfirmedMessages) {
             return false;
+        } else if (limits.hasBytes()) { // the messages that have arrived need not be the admitted ones
+            if (!catchUp()) return false;
+            bytes = 0;
+            for (Subscription subscription : fullest) bytes = Math.max(bytes, bytesOf(subscription));
         }
         storedThen += arrived;
         unconfirmedMessages = unconfirmedBytes = 0;
@@ -165,13 +169,12 @@ public final class Backlog {
         Subscription byAge = null;
         for (Subscription subscription : destination.subscriptions()) {
             long itsMessages = 0;
-            long itsBytes = 0;
+            long itsBytes = bytesOf(subscription);
             long itsAgeMillis = 0;
             for (LaneMeter meter : meters) {
                 Cursor cursor = meter.cursor(subscription);
                 if (cursor.lowWater() >= meter.end()) continue;
                 itsMessages += cursor.unsettled(meter.end());
-                itsBytes += meter.bytes(cursor, cursor.lowWater(), meter.end());
                 if (!limits.hasAge()) continue;
                 LaneMeter.Facts oldest = meter.head(subscription, cursor.lowWater());
                 itsAgeMillis = Math.max(itsAgeMillis, oldest.ageMillis(nowMillis));
@@ -184,6 +187,15 @@ public final class Backlog {
             ageMillis = Math.max(ageMillis, itsAgeMillis);
         }
         return Stream.of(byMessages, byBytes, byAge).filter(Objects::nonNull).toList();
+    }
+
+    private long bytesOf(Subscription subscription) {
+        long sum = 0;
+        for (LaneMeter meter : meters) {
+            Cursor cursor = meter.cursor(subscription);
+            if (cursor.lowWater() < meter.end()) sum += meter.bytes(cursor, cursor.lowWater(), meter.end());
+        }
+        return sum;
     }
 
     private void meterNewLanes() {

@@ -282,6 +282,21 @@ class BacklogTest {
     }
 
     @Test
+    void bytesAreThoseOfTheMessageThatArrivedAndNotOfTheOneAdmitted() {
+        start(DestinationKind.QUEUE, DestinationSettings.LIMIT_BYTES, "2MiB");
+        assertThat(send(96, 20_000)).isEqualTo(96);
+        var core = new Foundation(broker.shard.state(), broker.journal(), broker.shard.log(), null, broker.loop, clock);
+        var limits = new BacklogLimits(DestinationSettings.NO_LIMIT, 2 << 20, DestinationSettings.NO_LIMIT, false);
+        Backlog backlog = new Backlog(null, core, broker.shard.state().find(false, "d"), limits);
+        while (!backlog.catchUp()) broker.run();
+        byte[] staged = message(400_000);
+        backlog.admit(new MessageRef(ByteBuffer.wrap(staged), 0, staged.length));
+        assertThat(send(1, 1)).isOne();
+
+        assertThat(admit(backlog)).isPositive();
+    }
+
+    @Test
     void aTopicIsFullUntilEverySubscriptionHasRoom() {
         nearlyFull();
         assertThat(send(20, 1)).isEqualTo(10);
