@@ -3,6 +3,7 @@ package org.larchmq.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.Connection;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.larchmq.jms.LarchConnectionFactory;
 
 /** Messages with a JMSXGroupID, by plain Jakarta Messaging. */
 @Timeout(60)
@@ -133,6 +135,27 @@ class OrderedMessagesTest {
         contexts.forEach(JMSContext::close);
         received.values().forEach(texts -> assertThat(texts).isSorted().doesNotHaveDuplicates());
         assertThat(redelivered).hasValue(30);
+    }
+
+    @Test
+    void receiveNoWaitAsksTheBrokerWhenOnlyFollowersOfARecoveredMessageWereBuffered() throws Exception {
+        for (int i = 1; i <= 4; i++) send("a", "a" + i);
+        try (JMSContext context = new LarchConnectionFactory(broker.uri() + "?prefetch=4").createContext()) {
+            context.setAutoStart(false);
+            JMSConsumer consumer = context.createConsumer(orders);
+            CountDownLatch recovered = new CountDownLatch(1);
+            consumer.setMessageListener(message -> {
+                context.recover();
+                consumer.setMessageListener(null);
+                recovered.countDown();
+            });
+            context.start();
+            assertThat(recovered.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            context.stop(); // waits for the listener
+            context.start();
+
+            assertThat(consumer.receiveBodyNoWait(String.class)).isEqualTo("a1");
+        }
     }
 
     /** Whether this is the first delivery of every tenth message. Counts the messages that are flagged. */

@@ -226,6 +226,7 @@ public final class ConsumerInbox implements ReturnNotes {
 
     /** Drops the later half of what is buffered. Returns the messages' numbers, so that they can be given back. */
     AckRanges dropHalf() {
+        if (!failed.isEmpty()) buffer.dropIf(failed::isFollower); // the broker has those; a recall resets the credit
         return buffer.dropHalf();
     }
 

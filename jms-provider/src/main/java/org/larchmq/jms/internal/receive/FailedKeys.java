@@ -58,6 +58,11 @@ final class FailedKeys {
         return true;
     }
 
+    /** Whether no buffered message can be a follower. */
+    boolean isEmpty() {
+        return returns.isEmpty();
+    }
+
     /** Whether the broker takes this message back, or has done so. To be asked in the order of the deliveries. */
     boolean isFollower(Delivered message) {
         while (!returns.isEmpty() && returns.getFirst().lastSent < message.sequence()) {

@@ -113,8 +113,9 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
         if (delivered == null && timeoutMillis == NO_WAIT && receiver.awaitWindow(consumer, requestDeadline())) {
             return take(clock.nanoTime(), hold); // it was here already
         }
-        boolean tooLate = delivered == null && timeoutMillis > 0 && consumer.isOnDemand();
-        if (!tooLate || !receiver.needsAsking(consumer)) return delivered;
+        boolean tooLate = timeoutMillis > 0 && consumer.isOnDemand();
+        boolean allWentBack = timeoutMillis == NO_WAIT && !asks; // what was buffered had expired, or its key had failed
+        if (delivered != null || !(tooLate || allWentBack) || !receiver.needsAsking(consumer)) return delivered;
         credits.drain(consumer); // takes the credit back; the message may have come just now
         return take(clock.nanoTime(), hold);
     }

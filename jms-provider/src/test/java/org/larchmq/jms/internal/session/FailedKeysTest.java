@@ -124,7 +124,25 @@ class FailedKeysTest {
         other.createConsumer(other.createQueue("other")); // its answer is read after all of that
 
         connection.start();
-        expectHeard("a1!", "a1", "a2");
+        deliver(5, "b1"); // wakes the thread that reads, since this broker does not answer a PING
+        expectHeard("a1!", "a1", "a2", "b1");
+    }
+
+    @Test
+    void aRecallGivesBackWhatTheBrokerStillHolds() throws Exception {
+        lingers = true;
+        listen(broker.uri(""), Session.AUTO_ACKNOWLEDGE);
+        deliver(1, "a1!", "b1", "a2", "a3");
+        expectReturnOf(1);
+        broker.send(out -> {
+            int mark = FrameType.RECALL.begin(out);
+            out.putInt(1);
+            FrameType.end(out, mark);
+        });
+
+        ByteReader body = broker.expect(FrameType.RETURN).body();
+        body.skip(Integer.BYTES + 1 + Short.BYTES + Integer.BYTES + Long.BYTES + Integer.BYTES);
+        assertThat(body.getLong()).as("the first delivery that goes back").isEqualTo(2);
     }
 
     @Test
