@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.SettlementEntry.RetryLater;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
@@ -139,5 +142,20 @@ class OverflowRowsTest {
         store(orders, true);
         overflow(orders, 0).moveOlderThan(Long.MAX_VALUE);
         assertThat(TestState.waiting(orders.onlySubscription(), 4)).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void aMessageKeepsItsRedeliveryDelayAtItsNewPlace() {
+        Destination orders = create(DestinationKind.QUEUE, "orders");
+        Subscription subscription = orders.onlySubscription();
+        for (int i = 0; i < 3; i++) store(orders, true);
+        for (long place : List.of(0L, 2L)) {
+            journal.append(new RetryLater(subscription.id(), 4, 5_000 + place, OffsetRanges.of(place)));
+            journal.append(new Returned(subscription.id(), 4, OffsetRanges.of(place), true));
+        }
+        overflow(orders, 0).moveOlderThan(Long.MAX_VALUE);
+        Map<Long, Long> readyAt = new HashMap<>();
+        subscription.logged(4).backOffs().forEach(readyAt::put);
+        assertThat(readyAt).isEqualTo(Map.of(3L, 5_000L, 5L, 5_002L));
     }
 }
