@@ -8,8 +8,8 @@ import org.larchmq.message.ByteWriter;
 
 /**
  * Until when messages that came back are not delivered again: for each time the set of its messages, so that many that came
- * back together take little room. Read after a start only: meanwhile timers know it, and a message whose time has come stays
- * here until it is settled or comes back again. Not thread safe.
+ * back together take little room. Read at a stop and after a start only: meanwhile timers know it, and a message whose time
+ * has come stays here until it is settled or comes back again. Not thread safe.
  */
 public final class BackOffs {
     /** Different times that are kept. Beyond, two neighbours become the later one: after a restart no message comes early. */
@@ -62,6 +62,14 @@ public final class BackOffs {
             waiting.offsets.remove(from, count);
             return waiting.offsets.isEmpty();
         });
+    }
+
+    /** Returns until when a message waits or has waited, in ms since 1970; 0 when it has no delay. */
+    public long readyAtMillis(long queueOffset) {
+        for (Map.Entry<Long, Waiting> each : byTime.entrySet()) {
+            if (each.getValue().offsets.contains(queueOffset)) return each.getKey();
+        }
+        return 0;
     }
 
     public void forEach(Visitor visitor) {

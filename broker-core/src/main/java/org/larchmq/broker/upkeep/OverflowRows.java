@@ -5,6 +5,7 @@ import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
+import org.larchmq.broker.journal.SettlementEntry.RetryLater;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.state.Cursor;
@@ -98,8 +99,11 @@ final class OverflowRows {
             Settled.appendTo(journal, subscription.id(), lane.priority(), OffsetRanges.of(place));
             return;
         }
+        long readyAtMillis = cursor.backOffs().readyAtMillis(offset); // settling the former place forgets it
         places.moved(subscription, lane.priority(), offset, place);
         Settled.appendTo(journal, subscription.id(), lane.priority(), OffsetRanges.of(offset));
+        if (readyAtMillis != 0)
+            journal.append(new RetryLater(subscription.id(), lane.priority(), readyAtMillis, OffsetRanges.of(place)));
         if (delivered && attempts == 0)
             Returned.appendTo(journal, subscription.id(), lane.priority(), OffsetRanges.of(place), false);
         for (int i = 0; i < attempts; i++)
