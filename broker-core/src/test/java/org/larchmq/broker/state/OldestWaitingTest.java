@@ -101,4 +101,11 @@ class OldestWaitingTest {
         shard.apply(new BranchPrepared(7, new BranchId(1, new byte[] {1}, new byte[] {1}), "", 1_000, new AckList()));
         assertThat(oldestBefore(BOUND)).isEqualTo(at);
     }
+
+    @Test
+    void aLargeMessageOfAPreparedBranchBeginsWithItsBody() {
+        store(7, MessageEntry.IN_TRANSACTION, TestState.large(128));
+        shard.apply(new BranchPrepared(7, new BranchId(1, new byte[] {1}, new byte[] {1}), "", 1_000, new AckList()));
+        assertThat(oldestBefore(BOUND)).isEqualTo(128);
+    }
 }
