@@ -47,7 +47,10 @@ public final class OldestWaiting {
             page = state.schedule().after(page.get(page.size() - 1), DELAYED_AT_ONCE);
         }
         state.halves().forEach(message -> waits(message.physicalOffset()));
-        return state.branches().oldestNeeded(oldest);
+        for (PreparedBranch branch : state.branches().all()) {
+            for (StagedMessage message : branch.staged()) waits(message.physicalOffset());
+        }
+        return oldest;
     }
 
     private void lookAt(Lane lane) {
