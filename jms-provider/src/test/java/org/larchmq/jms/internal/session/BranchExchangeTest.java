@@ -218,4 +218,31 @@ class BranchExchangeTest {
     private static boolean awaitsStaged(Thread thread) {
         return Arrays.stream(thread.getStackTrace()).anyMatch(at -> "awaitStaged".equals(at.getMethodName()));
     }
+
+    /** A transaction manager rolls a branch back in its own thread, while the session's thread gives messages back. */
+    @Test
+    void anotherReturnOfMessagesDoesNotEndTheSuspensionOfARollback() throws Exception {
+        session.createConsumer(session.createQueue("q"));
+        connection.start();
+        broker.expect(FrameType.CREDIT);
+        FutureTask<Void> rolledBack = new FutureTask<>(() -> {
+            resource.rollback(new Branch(ID));
+            return null;
+        });
+        new Thread(rolledBack, "transaction-manager").start();
+        FakeBroker.Frame rollback = broker.expect(FrameType.XA_ROLLBACK);
+        FutureTask<Void> returned = new FutureTask<>(() -> {
+            session.core().parts().redelivery().returnAll();
+            return null;
+        });
+        Thread application = new Thread(returned, "application");
+        application.start();
+        while (application.isAlive() && application.getState() != Thread.State.WAITING) Thread.yield();
+        assertThat(returned.isDone()).as("resumed during the rollback").isFalse();
+        assertThat(broker.count(FrameType.CREDIT)).isZero();
+        broker.reply(rollback, ErrorCode.OK, "");
+        rolledBack.get(10, TimeUnit.SECONDS);
+        returned.get(10, TimeUnit.SECONDS);
+        broker.expect(FrameType.CREDIT);
+    }
 }
