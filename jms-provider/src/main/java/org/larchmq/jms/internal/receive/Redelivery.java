@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.receive;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Delivered;
@@ -36,6 +37,8 @@ public final class Redelivery {
     private final ReadyConsumers ready;
     private final Acknowledger acknowledger;
     private final int timeoutMillis;
+    /** Held while the session is suspended. Taken after the sender's lock and before the inbox's. */
+    private final ReentrantLock suspension = new ReentrantLock();
 
     /** @param timeoutMillis how long to wait for an answer of the broker (requestTimeout) */
     public Redelivery(SessionInbox inbox, int timeoutMillis) {
@@ -66,7 +69,7 @@ public final class Redelivery {
 
     /** @param isOwnUnit whether the session's own unit of work ends, and not a branch */
     private void returnAll(Link.Step alsoGivesBack, boolean isOwnUnit) throws JMSException {
-        setSuspended(true);
+        suspend();
         Binding.Route route = binding.route();
         try {
             boolean done = link.unlessLost(route.transport(), () -> {
@@ -78,7 +81,7 @@ public final class Redelivery {
             if (!done) forgetDelivered(route);
         } finally {
             inbox.takeUnitLost();
-            setSuspended(false);
+            resume();
         }
     }
 
@@ -109,11 +112,12 @@ public final class Redelivery {
      * the seen messages over, the others wait at the broker until it is decided. The credit is revoked first, because a message
      * that is under way would overtake them. Without keys nothing is asked of the broker.
      *
-     * @return whether the session is suspended now; then {@link #followersAreBack} must follow, after the frames are appended
+     * @return whether the session is suspended now; then {@link #followersAreBack} must follow in this thread, after the
+     *     frames are appended
      */
     public boolean encodeFollowers(Binding.Route route, ByteWriter out) throws JMSException {
         if (!hasSeenKeys()) return false;
-        setSuspended(true);
+        suspend();
         boolean isEncoded = false;
         try {
             List<ConsumerInbox> credited = credited();
@@ -122,7 +126,7 @@ public final class Redelivery {
             isEncoded = true;
             return true;
         } finally {
-            if (!isEncoded) setSuspended(false);
+            if (!isEncoded) resume();
         }
     }
 
@@ -140,7 +144,7 @@ public final class Redelivery {
         } catch (JMSException e) {
             LOG.debug("The connection has ended, so its consumers need no credit", e);
         } finally {
-            setSuspended(false);
+            resume();
         }
     }
 
@@ -153,7 +157,7 @@ public final class Redelivery {
             try {
                 sendWithCredit(route, frames);
             } finally {
-                setSuspended(false);
+                resume();
             }
         });
     }
@@ -184,6 +188,17 @@ public final class Redelivery {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Waits while another thread gives messages back: its new credit would let later messages overtake these. */
+    private void suspend() {
+        suspension.lock();
+        setSuspended(true);
+    }
+
+    private void resume() {
+        setSuspended(false);
+        suspension.unlock();
     }
 
     private void setSuspended(boolean suspend) {
