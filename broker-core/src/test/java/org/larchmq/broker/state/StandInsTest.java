@@ -6,15 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
 import org.larchmq.store.catalog.CatalogKey;
 import org.larchmq.store.queue.Row;
 
@@ -44,6 +48,15 @@ class StandInsTest {
         void storeDelayed(Destination to) {
             MessageRef message = TestState.message(99, 4, MessageLayout.FLAG_PERSISTENT, 0, 5_000);
             append(new MessageStored().set(to.id(), 0, MessageEntry.DELAYED, false, null, message), false);
+        }
+
+        /** Returns where the entry stands. @param onlyFor id of a topic's subscription; 0 for all */
+        long forward(Destination to, int onlyFor) {
+            long at = whole.logEnd();
+            long place = whole.state.nextQueueOffset(to.id(), 4);
+            Detour detour = new Detour(0, Detour.IN_MEMORY, 0, Trail.ofMoved(DestinationKind.QUEUE, "orders"));
+            append(new MessageForwarded(to.id(), to.id(), onlyFor, place, detour, whole.message(4)), false);
+            return at;
         }
 
         /** Returns how many messages are missed. */
@@ -135,5 +148,29 @@ class StandInsTest {
         assertThat(changed.deletes()).doesNotContain(record);
         assertThat(logs.repaired.find(false, Destination.STAND_IN_PREFIX + orders.id()))
                 .isNull();
+    }
+
+    @Test
+    void aForwardedMessageWaitsInAStandInAndThenInItsRealQueue() {
+        Logs logs = new Logs();
+        Destination dead = logs.whole.queue("dead");
+        long at = logs.forward(dead, 0);
+        Destination standIn = logs.repaired.find(false, Destination.STAND_IN_PREFIX + dead.id());
+        assertThat(standIn).isNotNull();
+        assertThat(entriesOf(standIn.onlySubscription(), 4)).containsExactly(at);
+        assertThat(logs.readNextHead()).isZero();
+        assertThat(entriesOf(logs.repaired.durableSubscription(dead.id()), 4)).containsExactly(at);
+    }
+
+    @Test
+    void aMessageThatWasBroughtBackToOneSubscriptionGetsThere() {
+        Logs logs = new Logs();
+        Destination prices = logs.whole.topic("prices");
+        Subscription eu = logs.whole.durable(prices, "eu");
+        Subscription us = logs.whole.durable(prices, "us");
+        long at = logs.forward(prices, eu.id());
+        assertThat(logs.readNextHead()).isZero();
+        assertThat(entriesOf(logs.repaired.durableSubscription(eu.id()), 4)).containsExactly(at);
+        assertThat(entriesOf(logs.repaired.durableSubscription(us.id()), 4)).isEmpty();
     }
 }
