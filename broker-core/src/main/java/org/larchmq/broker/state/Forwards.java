@@ -8,13 +8,15 @@ import org.larchmq.message.MessageRef;
 /** Takes messages out of where they waited and puts them into another queue: applies the entries about that. Shard thread only. */
 final class Forwards {
     private final Directory directory;
+    private final Topology topology;
     private final Queues queues;
     private final Cursors cursors;
     private final LargeMessages large;
     private final NewMessage message = new NewMessage();
 
-    Forwards(Directory directory, Queues queues, Cursors cursors, LargeMessages large) {
+    Forwards(Directory directory, Topology topology, Queues queues, Cursors cursors, LargeMessages large) {
         this.directory = directory;
+        this.topology = topology;
         this.queues = queues;
         this.cursors = cursors;
         this.large = large;
@@ -27,13 +29,14 @@ final class Forwards {
         if (detour.queueOffset() != Detour.IN_MEMORY) {
             cursors.settle(detour.subscriptionId(), content.priority(), detour.queueOffset());
         }
+        topology.standInIfLost(forwarded.holderId());
         Destination holder = directory.find(forwarded.holderId());
-        if (holder == null) return; // deleted later, as the head of a segment knew already
+        if (holder == null) return; // a temporary one of an earlier process
         if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
         message.set(holder.id(), false, content).at(physicalOffset, entryBytes);
         if (detour.trail().outlivesExpiration()) message.expirationMillis = NewMessage.NEVER;
         queues.append(message, forwarded.queueOffset());
-        if (forwarded.onlyFor() != 0) settleForOthers(holder, forwarded);
+        if (forwarded.onlyFor() != 0 && holder.isTopic()) settleForOthers(holder, forwarded); // a stand-in is a queue
     }
 
     private static void settleForOthers(Destination holder, MessageForwarded forwarded) {

@@ -69,7 +69,7 @@ public final class ShardState implements StateMachine {
         this.epochs = new Epochs(topology);
         this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large);
         this.halves = new HalfMessages(messages);
-        this.forwards = new Forwards(directory, queues, cursors, large);
+        this.forwards = new Forwards(directory, topology, queues, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, messages, cursors, duplicates);
         this.inMemory = new MemoryMessages(queues, duplicates);
         StatePart access = settings.access();
