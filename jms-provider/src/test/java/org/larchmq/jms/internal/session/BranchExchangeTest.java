@@ -196,6 +196,7 @@ class BranchExchangeTest {
         assertThat(consumer.receive(10_000)).isNotNull();
         session.createProducer(session.createQueue("out")).send(session.createTextMessage("a"));
         Outbound outbound = session.core().transport().outbound();
+        outbound.flusher().activate(); // starts its thread
         awaitParkedFlusher();
         long before = outbound.writes();
 
@@ -207,11 +208,15 @@ class BranchExchangeTest {
         assertThat(broker.cameBefore(FrameType.CREDIT, FrameType.XA_COMMIT)).isTrue();
     }
 
-    /** The announcement of the first message has started that thread. Bounded by the test's time-out. */
-    private void awaitParkedFlusher() {
-        while (broker.clientThreads().stream().map(LockSupport::getBlocker).noneMatch(Flusher.class::isInstance)) {
-            Thread.onSpinWait();
+    /** Waits until the flusher sleeps without a time limit. Bounded by the test's time-out, which interrupts. */
+    private void awaitParkedFlusher() throws InterruptedException {
+        while (broker.clientThreads().stream().noneMatch(BranchExchangeTest::isSleepingFlusher)) {
+            if (Thread.interrupted()) throw new InterruptedException();
         }
+    }
+
+    private static boolean isSleepingFlusher(Thread thread) {
+        return LockSupport.getBlocker(thread) instanceof Flusher && thread.getState() == Thread.State.WAITING;
     }
 
     /** No frame shows that the end of the work has come so far. */
