@@ -16,7 +16,8 @@ public final class Flusher {
     public static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(800);
 
     private static final long SHORTEST_PARK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
-    private static final int IDLE_LOOKS = 60;
+    /** Looks without work after which the thread sleeps. Few, since each costs as much as waking it, for every connection. */
+    private static final int IDLE_LOOKS = 4;
     /** The time between two writes while frames come in a dense stream. */
     private static final long GATHER_NANOS = TimeUnit.MICROSECONDS.toNanos(400);
     /** A stream is dense while its frames follow each other within this time, on average. */
@@ -29,6 +30,7 @@ public final class Flusher {
     private volatile Thread thread;
     private volatile boolean parked;
     private volatile boolean looking;
+    private volatile boolean activatedSinceLook;
     private volatile boolean stopped;
     private volatile boolean woken;
     private volatile boolean gathering;
@@ -99,6 +101,7 @@ public final class Flusher {
 
     /** Makes the thread look at the watches, since one has something pending. Costs little while it does so already. */
     public void activate() {
+        if (!activatedSinceLook) activatedSinceLook = true;
         if (looking) return;
         looking = true;
         wake();
@@ -139,7 +142,8 @@ public final class Flusher {
             long parkNanos = LOOK_NANOS;
             if (looking) {
                 long untilDue = look();
-                idle = untilDue == Watch.NOTHING ? idle + 1 : 0;
+                idle = untilDue == Watch.NOTHING && !activatedSinceLook ? idle + 1 : 0;
+                activatedSinceLook = false;
                 if (idle > IDLE_LOOKS) {
                     idle = 0;
                     looking = false;
