@@ -100,8 +100,7 @@ public final class Acknowledger implements Flusher.Watch {
         if (!isAutomatic()) consumer.addDelivered(message);
         else if (hold) consumer.setCurrent(message);
         else if (consumer.isTracked()) settle(consumer, message);
-        if (collected > 0) binding.transport().outbound().flusher().activate();
-        return isDue(!consumer.hasMessages()) || consumer.isCreditDue();
+        return watchUnless(isDue(!consumer.hasMessages()) || consumer.isCreditDue());
     }
 
     /** Takes note that another session gets a message, which acknowledges it. */
@@ -114,7 +113,7 @@ public final class Acknowledger implements Flusher.Watch {
         Delivered message = consumer.current();
         consumer.setCurrent(null);
         if (message != null && consumer.isTracked()) settle(consumer, message);
-        return isDue(!consumer.hasMessages());
+        return watchUnless(isDue(!consumer.hasMessages()));
     }
 
     /** Takes note that a receiver does not keep the message that it held. */
@@ -128,7 +127,6 @@ public final class Acknowledger implements Flusher.Watch {
     void handedToListener(ConsumerInbox consumer, Delivered message) {
         if (!consumer.isOnDemand()) count(consumer, message);
         if (!isAutomatic()) consumer.addDelivered(message);
-        if (collected > 0) binding.transport().outbound().flusher().activate();
     }
 
     /** Makes the message in the listener's hands part of the transaction that has just begun. */
@@ -149,7 +147,7 @@ public final class Acknowledger implements Flusher.Watch {
             if (isAutomatic() && consumer.isTracked()) settle(consumer, message);
         }
         if (consumer.isCreditDue()) markDirty(consumer);
-        return isDue(nothingLeft) || consumer.isCreditDue();
+        return watchUnless(isDue(nothingLeft) || consumer.isCreditDue());
     }
 
     /** Gives a message back as after an attempt, because it cannot be read here. */
@@ -202,6 +200,12 @@ public final class Acknowledger implements Flusher.Watch {
         if (consumer.isDirty()) return;
         consumer.setDirty(true);
         dirty.add(consumer);
+    }
+
+    /** Has the flusher watch what is collected, unless the caller flushes it. Returns whether the caller does. */
+    private boolean watchUnless(boolean flushes) {
+        if (!flushes && collected > 0) binding.transport().outbound().flusher().activate();
+        return flushes;
     }
 
     private boolean isDue(boolean nothingLeft) {
@@ -275,7 +279,9 @@ public final class Acknowledger implements Flusher.Watch {
             for (ConsumerInbox consumer : dirty) groups.add(consumer.id(), consumer.lastSeen(), consumer.settled());
             groups.end();
         }
-        if (givesBack) encodeReturns();
+        if (givesBack) AckGroups.giveBack(frames, AckFrame.SEEN, dirty, ConsumerInbox::unreadable);
+        if (givesBack) AckGroups.giveBack(frames, 0, dirty, ConsumerInbox::outlived);
+        givesBack = false;
         for (ConsumerInbox consumer : dirty) {
             consumer.failed().encode(consumer.id(), consumer.lastSeen(), binding.transport(), frames);
             consumer.settled().clear();
@@ -285,12 +291,6 @@ public final class Acknowledger implements Flusher.Watch {
         dirty.clear();
         collected = 0;
         firstCollectedNanos = 0;
-    }
-
-    private void encodeReturns() {
-        AckGroups.giveBack(frames, AckFrame.SEEN, dirty, ConsumerInbox::unreadable);
-        AckGroups.giveBack(frames, 0, dirty, ConsumerInbox::outlived);
-        givesBack = false;
     }
 
     private void returnCredit(ConsumerInbox consumer) {
