@@ -22,9 +22,11 @@ final class SettledRows {
         this.steps = steps;
     }
 
-    /** Begins with the rows that name the log before an offset, unless it is at work. */
-    void forgetBefore(long physicalOffset) {
+    /** Begins with the rows that keep the log before an offset, unless it is at work. */
+    void forgetBefore(long logOffset) {
         if (!lanes.isEmpty()) return;
+        // the body of a large message is kept as long as any row names the log before that message
+        long physicalOffset = Math.max(logOffset, state.large().lastWithBodyBefore(logOffset) + 1);
         for (Destination destination : state.destinations()) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 Lane lane = destination.lane(priority);

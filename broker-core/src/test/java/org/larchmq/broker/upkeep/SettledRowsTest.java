@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
+import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.TestState;
@@ -77,6 +78,24 @@ class SettledRowsTest {
         assertKeepsOnly(other, ofOther);
         rows.forgetBefore(before);
         assertThat(steps).as("nothing is left to do").isEmpty();
+    }
+
+    @Test
+    void aSettledLargeMessageWhoseBodyItsLeaderHasDeletedDoesNotKeepTheLog() {
+        Destination queue = shard.queue("orders");
+        long firstAt = shard.logEnd();
+        shard.store(queue, 4, 1);
+        long bodyAt = shard.logEnd();
+        shard.queue("in place of the body");
+        long leadersStart = shard.logEnd();
+        shard.apply(new MessageStored().set(queue.id(), 0, 1, false, null, TestState.large(bodyAt)));
+        shard.settle(queue.onlySubscription(), 4, 1, 1);
+        long movedTo = shard.apply(MessageMoved.of(queue.id(), 0, false, shard.payloadAt(firstAt)));
+
+        rows.forgetBefore(leadersStart);
+        runSteps();
+
+        assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(movedTo);
     }
 
     @Test
