@@ -150,7 +150,8 @@ final class History {
             message.copies = copy;
         }
         hold(copy, session, r);
-        if (r.sub() != null) consumer.subscription.saw(message);
+        // what a consumer is passed over for may wait in the prefetch of another one
+        if (r.sub() != null && consumer.sole) consumer.subscription.saw(message);
     }
 
     /** Not judged, and no part of a session's or consumer's state: it may never have been. */

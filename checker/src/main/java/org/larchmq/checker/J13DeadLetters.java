@@ -14,8 +14,8 @@ final class J13DeadLetters extends Invariant {
 
     @Override
     void other(HistoryRecord r, History history, Findings findings) {
+        if (r.op() == Op.HALF && r.phase() != Phase.FAIL) uncommittedHalves.add(r.tx());
         if (r.phase() != Phase.OK) return;
-        if (r.op() == Op.HALF) uncommittedHalves.add(r.tx());
         boolean isCommitted =
                 r.op() == Op.HALF_DECIDED && r.note() != null && r.note().startsWith("outcome=committed");
         if (isCommitted) uncommittedHalves.remove(r.tx());

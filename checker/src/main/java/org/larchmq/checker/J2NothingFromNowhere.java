@@ -43,7 +43,7 @@ final class J2NothingFromNowhere extends Invariant {
 
     @Override
     void other(HistoryRecord r, History history, Findings findings) {
-        if (r.op() == Op.HALF && r.phase() == Phase.OK) halves.add(r.tx());
+        if (r.op() == Op.HALF && r.phase() != Phase.FAIL) halves.add(r.tx());
         Mid seen = r.op() == Op.HALF_DECIDED && r.phase() == Phase.FAIL ? givenUp.remove(r.tx()) : null;
         if (seen != null) findings.violation(code, seen + " was a dead letter, and its half is rolled back", seen);
     }

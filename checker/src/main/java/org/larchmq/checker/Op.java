@@ -18,7 +18,7 @@ public enum Op {
      * manager's decision; fail means that the resource refused it, info that nobody knows yet.
      */
     PREPARE("prepare"),
-    /** The half message {@code tx} is stored, and invisible until it is decided. */
+    /** The half message {@code tx} is stored, and invisible until it is decided. invoke: it may be stored. */
     HALF("half"),
     /**
      * The broker has said how the half message {@code tx} was decided. ok: its messages are delivered, or dead letters; fail:

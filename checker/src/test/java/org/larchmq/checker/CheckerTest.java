@@ -841,6 +841,28 @@ class CheckerTest {
         passes(story.delivered("c2", TOPIC, 0, r -> r.sub("sub-c1")));
     }
 
+    private static Story secondDeliveredAndUnsubscribed(String... consumers) {
+        Story story = new Story();
+        for (String consumer : consumers) {
+            story.open(consumer, AckMode.AUTO)
+                    .add(
+                            Op.SUBSCRIBE,
+                            Phase.OK,
+                            r -> r.session(consumer).dest(TOPIC).sub("shared").durable(true));
+        }
+        story.sent(TOPIC, 0).sent(TOPIC, 1).delivered("c1", TOPIC, 1, r -> r.sub("shared"));
+        return story.add(
+                Op.UNSUBSCRIBE,
+                Phase.OK,
+                r -> r.session("c1").dest(TOPIC).sub("shared").durable(true));
+    }
+
+    @Test
+    void j10AGapInADeletedSubscriptionCountsUnlessAnotherConsumerMayHaveHadTheMessage() {
+        fails("J10", secondDeliveredAndUnsubscribed("c1"));
+        passes(secondDeliveredAndUnsubscribed("c1", "c2"));
+    }
+
     // J11
 
     @Test
@@ -1125,6 +1147,15 @@ class CheckerTest {
                 .sent(QUEUE, 0, r -> r.tx("h"))
                 .add(Op.HALF, Phase.OK, r -> r.tx("h"))
                 .delivered("c1", QUEUE, 0, r -> r.redriven(redriven));
+    }
+
+    @Test
+    void j2AHalfMessageWhoseAnswerWasLostMayComeBackFromTheDeadLetters() {
+        passes(new Story()
+                .sent(QUEUE, 0, r -> r.tx("h"))
+                .add(Op.HALF, Phase.INVOKE, r -> r.tx("h"))
+                .delivered("c1", QUEUE, 0, r -> r.redriven(1))
+                .add(Op.HALF_DECIDED, Phase.OK, r -> r.tx("h")));
     }
 
     @Test

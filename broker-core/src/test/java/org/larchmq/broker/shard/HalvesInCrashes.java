@@ -91,6 +91,7 @@ final class HalvesInCrashes {
             byte[] message = SimulatedClient.message(producer, mid.seq(), body, random.nextInt(4) > 0, 4, 0);
             messages.add(recorder.keyed(mid, message));
         }
+        recorder.add(recorder.of(Op.HALF, Phase.INVOKE).tx(half.tx));
         client.prepareHalf(GROUP, handle, messages, reply -> {
             boolean isStored = reply.text().isEmpty();
             if (!isStored) halves.set(halves.indexOf(half), new Half(half.tx + " refused", new MessageId(0, 0)));

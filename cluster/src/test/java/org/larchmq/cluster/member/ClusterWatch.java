@@ -101,6 +101,7 @@ final class ClusterWatch {
 
     /** A leader may have committed entries in the task in which it lost power. Its log cannot be read any more. */
     void lostPower(SimulatedMember member) {
+        if (member.quorum().isLeader()) noteEpoch(member); // it may have been elected in that task, too
         if (seen.get(member).hasLed) committed(member, member.quorum().mark());
     }
 
@@ -135,11 +136,16 @@ final class ClusterWatch {
         leadersStart = Math.max(leadersStart, leader.store().log().startOffset());
         own.hasLed = true;
         if (leader.life().damage().hasFailedRead()) checkHalt(own);
+        if (noteEpoch(leader)) elected.accept(leader);
+    }
+
+    /** Returns whether a leader is seen for the first time in its epoch. */
+    private boolean noteEpoch(SimulatedMember leader) {
         int epoch = leader.quorum().epoch();
         ReplicaId other = leaders.putIfAbsent(epoch, leader.id);
         if (other == null) checkLoss(leader, epoch);
-        if (other == null) elected.accept(leader);
         else if (!other.equals(leader.id)) throw violation("two brokers lead epoch " + epoch);
+        return other == null;
     }
 
     private void checkHalt(Seen leader) {
@@ -149,7 +155,7 @@ final class ClusterWatch {
 
     /** Committed entries may be lost only if their leader has not flushed them, and only in an election by all voters. */
     private void checkLoss(SimulatedMember leader, int epoch) {
-        long kept = leader.store().log().endOf(epoch - 1).endOffset();
+        long kept = seen.get(leader).log.endOf(epoch - 1).endOffset();
         if (!mayLoseUnflushed || epoch < committedEpoch || kept >= committedEnd) return;
         if (kept < durableEnd)
             throw violation(leader.name + " leads and lacks what a leader has committed and flushed");

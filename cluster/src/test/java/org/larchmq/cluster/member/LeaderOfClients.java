@@ -116,7 +116,7 @@ final class LeaderOfClients implements LoadedBroker {
         do {
             before = toldAtNanos;
             advance(QUIET_MILLIS);
-        } while (toldAtNanos != before);
+        } while (toldAtNanos != before || position() < member.store().log().endOffset()); // the disk may be slow
     }
 
     private boolean hasAnswered() {
