@@ -7,6 +7,7 @@ import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
+import org.larchmq.store.io.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,24 +38,14 @@ final class Health {
 
     /** What another broker has said lately. */
     private static final class Seen {
-        /** A word may come late, never early: the least delay of some words in a row is close to none. */
-        private static final int WORDS = 8;
-
-        private final long[] aheadMillis = new long[WORDS];
-        private int words;
+        private final ClockOffset clock = new ClockOffset();
         private Vitals last;
         private long behindBytes;
 
-        void heard(Vitals vitals, long nowMillis, long ownLogEnd) {
+        void heard(Vitals vitals, Clock own, long ownLogEnd) {
             last = vitals;
             behindBytes = Math.max(0, ownLogEnd - vitals.logEnd());
-            aheadMillis[words++ % WORDS] = vitals.clockMillis() - nowMillis;
-        }
-
-        long aheadMillis() {
-            long most = Long.MIN_VALUE;
-            for (int i = 0; i < Math.min(words, WORDS); i++) most = Math.max(most, aheadMillis[i]);
-            return most;
+            clock.heard(vitals.clockMillis() - own.currentTimeMillis(), own.nanoTime());
         }
     }
 
@@ -63,7 +54,7 @@ final class Health {
     /** @param life null while the store has not been opened */
     void heard(Card other, Vitals vitals, Life life) {
         others.computeIfAbsent(other.replica(), id -> new Seen())
-                .heard(vitals, place.clock().currentTimeMillis(), logEnd(life));
+                .heard(vitals, place.clock(), logEnd(life));
         if (life == null || vitals.safeOffset() < 0) return;
         heardOffsets.put(other.replica(), vitals.safeOffset());
         heardOffsets.keySet().retainAll(life.quorum().voters().ids());
@@ -107,7 +98,7 @@ final class Health {
     /** By how much another broker's clock is ahead of this one's; 0 while that is not known. */
     long aheadMillis(ReplicaId other) {
         Seen seen = others.get(other);
-        return seen == null ? 0 : seen.aheadMillis();
+        return seen == null ? 0 : seen.clock.aheadMillis();
     }
 
     /** How much of this broker's log another one did not have when it was heard last. */
@@ -116,10 +107,10 @@ final class Health {
         return seen == null ? 0 : seen.behindBytes;
     }
 
-    /** How often a broker has said something. */
-    int words(ReplicaId other) {
+    /** Whether it is not known yet if a broker's clock agrees with this one's. */
+    boolean isClockInDoubt(ReplicaId other) {
         Seen seen = others.get(other);
-        return seen == null ? 0 : seen.words;
+        return seen == null || seen.clock.isInDoubt();
     }
 
     /** Whether this broker had better let another one lead. Says when its clock is the reason. */

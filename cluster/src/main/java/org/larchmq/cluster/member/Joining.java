@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
 final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     /** It is looked five times a second. */
-    private static final int CLOCK_WORDS = 4;
-
     private static final int FIRST_WORD_LOOKS = 15, NEXT_WORD_LOOKS = 150;
 
     private final ClusterSettings cluster;
@@ -109,9 +107,9 @@ final class Joining {
      * @throws CannotJoin when they do not
      */
     private boolean clocksAgree(Card host, Health health) {
+        if (health.isClockInDoubt(host.replica())) return false;
         long aheadMillis = health.aheadMillis(host.replica());
         if (Math.abs(aheadMillis) <= Health.MOST_APART_MILLIS) return true;
-        if (health.words(host.replica()) < CLOCK_WORDS) return false;
         throw new CannotJoin(
                 "the clock of this machine is %,d ms %s that of the broker at %s, and messages are delivered and"
                                 .formatted(

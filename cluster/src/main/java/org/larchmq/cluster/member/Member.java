@@ -137,7 +137,8 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     private void failed(Throwable cause) {
-        if (!joined.completeExceptionally(cause)) front.cannotGoOn(cause);
+        joined.completeExceptionally(cause);
+        if (!joined.isCompletedExceptionally()) front.cannotGoOn(cause); // a start that fails says its first reason
     }
 
     // ---- lives
