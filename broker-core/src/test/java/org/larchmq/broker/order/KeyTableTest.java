@@ -2,7 +2,9 @@ package org.larchmq.broker.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -43,5 +45,21 @@ class KeyTableTest {
         assertThat(table.size()).isZero();
         Key<Taker> again = table.use(5);
         assertThat(again.closed || again.retried).isFalse();
+    }
+
+    private static List<Integer> hashesInTheFirstSlots() {
+        KeyTable<Taker> table = new KeyTable<>();
+        for (int hash = 2; hash < 20_000; hash++) table.use(hash);
+        List<Integer> bySlot = new ArrayList<>();
+        table.forEach(key -> bySlot.add(key.hash));
+        return bySlot.subList(0, 200);
+    }
+
+    /** A client chooses its keys. If all of them were neighbours, each would be found by a walk over the others. */
+    @Test
+    void nobodyCanTellWhichKeysWillBeNeighbours() {
+        Set<Integer> neighboursTwice = new HashSet<>(hashesInTheFirstSlots());
+        neighboursTwice.retainAll(hashesInTheFirstSlots());
+        assertThat(neighboursTwice.size()).isLessThan(100);
     }
 }

@@ -225,4 +225,45 @@ class KeyedFailuresTest extends KeyedQueue {
         for (int i = 0; i < 6; i++) broker.advance(10_000);
         assertThat(got(second)).containsExactly(1L);
     }
+
+    @Test
+    void keysAreListedWhenTheRowsOfTheirMessagesAreGone() {
+        consume(first, 1);
+        send(1, "a" + ".".repeat(1_100));
+        first.session.giveBack(1, 1, new OnReturn(3_600_000, "", ""));
+        broker.run();
+        for (int step = 0; step < 100; step++) admin("change purge\t100\tbegin\torders\t");
+        assertThat(broker.shard.state().find(false, "orders").unsettledMessages()).isZero();
+
+        assertThat(admin("keys list\t\torders")).contains("state=resting");
+    }
+
+    /** The copy would name the dead-letter queue as its origin, and could never be brought back. */
+    @Test
+    void aDeadLetterIsNotGivenUpAgain() {
+        consume(first, 1);
+        send(1, "a");
+        first.session.giveBack(1, 1, new OnReturn(OnReturn.AS_SET, "malformed", ""));
+        broker.run();
+        second.consume(1, DestinationKind.QUEUE, "DLQ", "", 1, reply -> {});
+        broker.run();
+        second.session.giveBack(1, 1, new OnReturn(3_600_000, "", ""));
+        broker.run();
+
+        assertThat(admin("keys deadletter\ta\tDLQ")).contains("is a queue for dead letters");
+    }
+
+    @Test
+    void withoutOrderingNothingIsParkedAndNoAttemptIsAdded() {
+        set("ordering", "none");
+        set("ordering.exhausted", "park");
+        consume(first, 1);
+        send(1, "a");
+        first.giveBack(true, reply -> {}, new long[] {1, 1, 1});
+        set("redelivery.maxDeliveries", "1");
+
+        consume(second, 10);
+        assertThat(got(second)).isEmpty();
+        assertThat(broker.shard.state().find(false, "DLQ").unsettledMessages()).isEqualTo(1);
+    }
 }

@@ -127,4 +127,33 @@ class KeyedSelectorsTest extends KeyedQueue {
         assertThat(got(first)).containsExactly(2L, 4L);
         assertThat(got(third)).isEmpty();
     }
+
+    /** Of so many returns the oldest notes are dropped, and consumers with selectors look through the queue again. */
+    @Test
+    void aKeyStaysInOrderWhenVeryManyMessagesComeBackAtOnce() {
+        persistent = false;
+        int held = 66_000;
+        consume(first, held, "tag = 'red'");
+        send(1, held + 2, "red");
+        consume(second, 2, "tag = 'red'");
+        assertThat(got(first)).hasSize(held);
+
+        first.disconnect();
+        broker.run();
+        assertThat(got(second)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aKeyIsForgottenWhoseMessageWasDeletedAfterItCameBack() {
+        consume(first, 1, "tag = 'red'");
+        send(1, 2, "red");
+        first.giveBack(true, reply -> {}, new long[] {1, 1, 1});
+        broker.run();
+        assertThat(admin("change purge\t1\tbegin\torders\t")).contains("changed=1");
+
+        first.credit(1, 1);
+        send(2, 3, "red");
+        acknowledge(first, 2, 1);
+        assertThat(admin("keys list\t\torders")).isEmpty();
+    }
 }
