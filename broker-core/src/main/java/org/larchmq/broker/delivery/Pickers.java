@@ -108,6 +108,25 @@ final class Pickers {
         return all[priority];
     }
 
+    /**
+     * Has them look through the whole queue again, because they have missed notes of what came back. What waits in their line
+     * is dropped and found again in its place: if it were called up first, it would overtake older messages of its key.
+     */
+    void beginAgain(Feed feed) {
+        feed.keyed().order().ended(line);
+        for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
+            beginAgain(feed, priority, false);
+            beginAgain(feed, priority, true);
+        }
+    }
+
+    private void beginAgain(Feed feed, int priority, boolean inMemory) {
+        scanned(priority, inMemory, 0);
+        (inMemory ? returnedToMemory : returnedToLog)[priority] = null;
+        RecentReturns recent = feed.recentReturns(priority, inMemory);
+        if (recent != null) returns(priority, inMemory).forget(recent);
+    }
+
     /** A message that waited for its key has its turn. */
     void callUp(long place) {
         returns(Place.priority(place), Place.inMemory(place)).callUp(Place.queueOffset(place));

@@ -177,8 +177,8 @@ final class SelectiveScan {
         if (recent == null) return;
         ReturnsInOrder returns = pickers.returns(priority, inMemory);
         if (returns.done() < recent.begin()) { // not all are known any more
-            pickers.scanned(priority, inMemory, 0);
-            returns.forget(recent);
+            pickers.beginAgain(feed);
+            unfinished = true; // higher priorities are looked through again, too
         }
         left -= returns.advance(
                 recent, handout(priority, inMemory), companions.lookedUpTo(pickers, priority, inMemory));

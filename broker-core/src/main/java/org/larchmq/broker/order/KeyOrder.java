@@ -70,7 +70,7 @@ public final class KeyOrder<C extends Taker> {
         return everything;
     }
 
-    /** Nobody is left in a line of consumers that pick. */
+    /** Empties a line of consumers that pick: nobody is left in it, or they look through the queue again. */
     public void ended(Line<C> line) {
         if (isFull()) turns.roomIsMade();
         for (Key<C> key : line.keys) {
@@ -78,6 +78,7 @@ public final class KeyOrder<C extends Taker> {
             forgetIfIdle(key);
         }
         line.keys.clear();
+        line.calledUp.clear();
     }
 
     /** Whether no key is held or blocked. */

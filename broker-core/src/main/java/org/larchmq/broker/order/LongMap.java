@@ -51,6 +51,13 @@ final class LongMap<V> {
         return removed;
     }
 
+    void clear() {
+        numbers = new long[SMALLEST];
+        values = new Object[SMALLEST];
+        size = 0;
+        lastFound = 0;
+    }
+
     void forEach(ObjLongConsumer<V> each) {
         for (int slot = 0; slot < values.length; slot++) if (values[slot] != null) each.accept(at(slot), numbers[slot]);
     }
