@@ -31,8 +31,10 @@ final class InOrder {
         PASSED_OVER,
         PASSED_OVER_UNREAD,
         NOTHING_THERE,
-        /** For the commit of a batch, or for keys: what comes after it waits too. */
-        WAITS_FOR_OTHERS
+        /** For the commit of a batch: what comes after it waits too. */
+        WAITS_FOR_OTHERS,
+        /** Too many messages wait for their keys. Lower priorities go on, since their keys may be the ones that make room. */
+        WAITS_FOR_KEYS
     }
 
     private final Feed feed;
@@ -102,12 +104,15 @@ final class InOrder {
     int deliver(Consumer consumer, int most) {
         int delivered = 0;
         int bytes = 0;
-        while (delivered < most && bytes < BYTES_AT_ONCE && lanesWithWork != 0 && consumer.canTake()) {
-            int priority = 31 - Integer.numberOfLeadingZeros(lanesWithWork);
+        int open = ALL_PRIORITIES;
+        while (delivered < most && bytes < BYTES_AT_ONCE && (lanesWithWork & open) != 0 && consumer.canTake()) {
+            int priority = 31 - Integer.numberOfLeadingZeros(lanesWithWork & open);
             Next next = deliverNext(consumer, priority);
             if (next == Next.WAITS_FOR_OTHERS) return delivered; // lower priorities do not overtake it (3.4.10)
             if (next == Next.NOTHING_THERE) {
                 lanesWithWork &= ~(1 << priority);
+            } else if (next == Next.WAITS_FOR_KEYS) {
+                open &= ~(1 << priority);
             } else if (next == Next.DELIVERED) {
                 int count = 1 + (keyed == null ? 0 : keyed.takeFollowers());
                 delivered += count;

@@ -170,7 +170,7 @@ final class KeyedTurns implements KeyOrder.Turns {
         long offset = Place.queueOffset(place);
         if (order.isFull() && !order.isCalledUp(place, inTurn)) {
             handout.putBack(offset);
-            return InOrder.Next.WAITS_FOR_OTHERS;
+            return InOrder.Next.WAITS_FOR_KEYS;
         }
         handout.passOver(offset);
         order.passOver(hash, place, inTurn);

@@ -139,7 +139,7 @@ final class SelectiveScan {
             if (lane == null) continue;
             // what waits, or is not looked at yet, is not overtaken by lower priorities (3.4.10)
             if (!lookAtReturned(lane)) break;
-            if (!look(lane)) break;
+            if (!look(lane) && !feed.keyed().order().isFull()) break; // their keys may make room
         }
         companions.clear();
         budget += Math.max(0, left);

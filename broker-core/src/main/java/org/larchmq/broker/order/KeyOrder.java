@@ -86,7 +86,7 @@ public final class KeyOrder<C extends Taker> {
         return keys.size() == 0;
     }
 
-    /** Whether so much was passed over that the next message has to wait for its turn. */
+    /** Whether so much waits that nothing more is passed over, and no further key is begun: it might come to rest, too. */
     public boolean isFull() {
         return passedOver >= MOST_PASSED_OVER;
     }
@@ -114,7 +114,7 @@ public final class KeyOrder<C extends Taker> {
      */
     public C takerOf(int hash, long place, C asking, Line<C> line) {
         Key<C> key = keys.get(hash);
-        if (key == null) return asking;
+        if (key == null || key.isFree) return isFull() && line == everything ? null : asking;
         if (key.closed || key.isResting() || !key.isFirst(place, line)) return null;
         if (key.holder == null || key.holder == asking) return asking;
         return key.line == line && key.holder.takesUnasked() ? key.holder : null;
