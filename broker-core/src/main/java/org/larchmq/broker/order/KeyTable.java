@@ -1,5 +1,6 @@
 package org.larchmq.broker.order;
 
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
@@ -8,14 +9,17 @@ import java.util.function.Consumer;
  */
 final class KeyTable<C extends Taker> {
     private static final int SMALLEST = 16;
-    /** Spreads hashes over the slots (2^32 divided by the golden ratio). */
-    private static final int SPREAD = 0x9E3779B9;
+    /** Spreads hashes over the slots (2^64 divided by the golden ratio). */
+    private static final long SPREAD = 0x9E3779B97F4A7C15L;
     /** With fewer keys in use than one among so many slots, the table becomes smaller. */
     private static final int SPARSE = 64;
     /** Slots for each key in use; a small table has more, so that keys that are free soon and in use again stay. */
     private static final int ROOM = 4, ROOM_OF_SMALL = 16;
 
     private static final int SMALL = 1 << 16;
+
+    /** Differs from table to table: clients choose keys, and must not choose those that crowd into one run of slots. */
+    private final long seed = new SplittableRandom().nextLong();
 
     private Key<C>[] slots = ofLength(SMALLEST);
     private int filled;
@@ -76,7 +80,8 @@ final class KeyTable<C extends Taker> {
     }
 
     private int home(int hash) {
-        return hash * SPREAD >>> Integer.numberOfLeadingZeros(slots.length - 1);
+        long mixed = (hash ^ seed) * SPREAD;
+        return (int) ((mixed ^ mixed >>> 32) * SPREAD >>> Long.numberOfLeadingZeros(slots.length - 1L));
     }
 
     /** Takes over what is not free, and makes room. */
