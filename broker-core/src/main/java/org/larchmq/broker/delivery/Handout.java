@@ -54,10 +54,13 @@ final class Handout {
     /** Forgets what is below the low-water mark, where everything is settled. */
     private void followCursor() {
         long lowWater = cursor.lowWater();
-        if (lowWater <= next) return;
-        next = lowWater;
-        if (!takenAhead.isEmpty()) takenAhead.removeBelow(lowWater);
-        if (!passedOver.isEmpty()) passedOver.removeBelow(lowWater);
+        if (lowWater > next) {
+            next = lowWater;
+            if (!takenAhead.isEmpty()) takenAhead.removeBelow(lowWater);
+            if (!passedOver.isEmpty()) passedOver.removeBelow(lowWater);
+        }
+        if (returned.isEmpty()) return;
+        // where all consumers pick, nothing else comes to a message that was removed after it came back
         for (long gone = returned.firstFrom(0); gone >= 0 && gone < lowWater; gone = returned.firstFrom(gone)) {
             skip(gone);
         }

@@ -48,7 +48,7 @@ public final class KeyAdministration {
         long offset = Place.queueOffset(key.place());
         boolean inMemory = Place.inMemory(key.place());
         var cursor = inMemory ? subscription.inMemory(priority) : subscription.logged(priority);
-        String name = nameOf(subscription, priority, offset, inMemory);
+        String name = cursor.isSettled(offset) ? "" : nameOf(subscription, priority, offset, inMemory);
         String holder = holderOf(key, branches);
         boolean isAtLimit = counts.isAtLimit(subscription);
         return new KeyView(name, stateOf(key), key.held(), key.waiting(), cursor.attempts(offset), holder, isAtLimit);
@@ -95,13 +95,14 @@ public final class KeyAdministration {
     /**
      * Moves the message for which a key rests, or is parked, to the dead letters; the key goes on.
      *
-     * @throws ProtocolException ILLEGAL_STATE when the key waits for neither
+     * @throws ProtocolException ILLEGAL_STATE when the key waits for neither, or is in a queue for dead letters
      */
     public void deadLetter(Subscription subscription, String key) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
         int hash = GroupId.hash(key);
         long place = keyed == null ? -1 : keyed.order().restsFor(hash);
         if (place < 0) throw notResting(key);
+        checkGivesUp(subscription);
         redeliveries.giveUp(new WaitingMessage(
                 subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place)));
         keyed.order().closedBy(hash, place);
@@ -110,6 +111,15 @@ public final class KeyAdministration {
                 .feed(subscription)
                 .heldKeys()
                 .gaveUp(Place.priority(place), Place.queueOffset(place), Place.inMemory(place));
+    }
+
+    /** A dead letter that was given up again would lose its origin. */
+    private void checkGivesUp(Subscription subscription) {
+        if (dispatcher.redeliveryRules().maxDeliveries(subscription.destination()) != Integer.MAX_VALUE) return;
+        throw new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                subscription.destination() + " is a queue for dead letters, where nothing is given up; re-drive, move"
+                        + " or delete the message instead");
     }
 
     private static ProtocolException notResting(String key) {
