@@ -53,6 +53,12 @@ final class KeyedTurns implements KeyOrder.Turns {
         return dispatcher.redeliveryRules().keepsOrder(feed.subscription().destination());
     }
 
+    /** Whether a message with a key is parked when its attempts are used up, and not given up. */
+    boolean parksKeys() {
+        return keepsOrder()
+                && dispatcher.redeliveryRules().parksKeys(feed.subscription().destination());
+    }
+
     /** It is the turn of a consumer: what waits of its keys is called up, as much as it can take. True when more waits. */
     boolean turnOf(Consumer consumer) {
         hasTurn = true;

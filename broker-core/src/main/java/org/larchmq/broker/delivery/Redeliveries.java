@@ -352,9 +352,8 @@ public final class Redeliveries {
      */
     boolean giveUpIfSpent(WaitingMessage message, int attempts, boolean hasKey) {
         if (!isSpent(message.subscription(), attempts)) return false;
-        if (hasKey
-                && dispatcher.redeliveryRules().parksKeys(message.subscription().destination()))
-            return false; // see KeyedTurns
+        KeyedTurns keyed = dispatcher.feed(message.subscription()).keyed();
+        if (hasKey && keyed != null && keyed.parksKeys()) return false;
         NoRoom.tryOrWait(message, dispatcher, () -> {
             boolean hasRoom = dispatcher.forwarder().hasRoomFor(message);
             if (hasRoom) forward(message, attempts, new Attempt("", OnReturn.NOTHING_SAID));
