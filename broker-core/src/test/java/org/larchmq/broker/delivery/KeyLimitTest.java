@@ -89,4 +89,19 @@ class KeyLimitTest {
         broker.advance(31_000);
         assertThat(got()).containsExactly(1L);
     }
+
+    /** Those who have passed over the messages may be gone, and then nobody makes room. */
+    @Test
+    void aSelectorIsNotStoppedByWhatWaitsForOthers() {
+        consume("JMSPriority > 0");
+        passOverUntil(KeyOrder.MOST_PASSED_OVER);
+        send("a", 4);
+        assertThat(got()).containsExactly(1L);
+
+        failDelivery(1, 30_000);
+        send("b", 4);
+        assertThat(got()).as("when something waits for the selector itself").isEmpty();
+        broker.advance(31_000);
+        assertThat(got()).containsExactly(1L, 2L);
+    }
 }
