@@ -82,6 +82,14 @@ final class Pickers {
         return waitsSince == feed.committedReservations();
     }
 
+    /**
+     * Whether they must not look further, because too many messages wait for their keys. Only what waits for themselves stops
+     * them: the consumers of other lines may be gone, and would never make room.
+     */
+    boolean isAtLimit(Feed feed) {
+        return line.hasWaiting() && feed.keyed().order().isFull();
+    }
+
     /** How many messages they could be given together. */
     int mayTake() {
         long sum = 0;

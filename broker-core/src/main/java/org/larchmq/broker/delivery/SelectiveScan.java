@@ -139,7 +139,7 @@ final class SelectiveScan {
             if (lane == null) continue;
             // what waits, or is not looked at yet, is not overtaken by lower priorities (3.4.10)
             if (!lookAtReturned(lane)) break;
-            if (!look(lane) && !feed.keyed().order().isFull()) break; // their keys may make room
+            if (!look(lane) && !pickers.isAtLimit(feed)) break; // their keys may make room
         }
         companions.clear();
         budget += Math.max(0, left);
@@ -236,7 +236,7 @@ final class SelectiveScan {
         if (left > 0 && all.size() > 1) companions.find(pickers, priority, nextInMemory, nextLogged);
         boolean mayGoOn = true;
         while (nextInMemory < end(lane, true) || nextLogged < end(lane, false)) {
-            mayGoOn = mayLook() && !feed.keyed().order().isFull();
+            mayGoOn = mayLook() && !pickers.isAtLimit(feed);
             if (!mayGoOn) break;
             nextInMemory = next(lane, true, nextInMemory);
             nextLogged = next(lane, false, nextLogged);

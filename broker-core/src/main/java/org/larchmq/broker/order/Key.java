@@ -51,6 +51,25 @@ final class Key<C extends Taker> {
             this.next = next;
         }
 
+        /** False when the message waits already. */
+        boolean add(long place) {
+            boolean isNew = waiting.add(place);
+            if (isNew) line.waiting++;
+            return isNew;
+        }
+
+        /** False when the message does not wait. */
+        boolean remove(long place) {
+            boolean wasThere = waiting.remove(place);
+            if (wasThere) line.waiting--;
+            return wasThere;
+        }
+
+        long removeFirst() {
+            line.waiting--;
+            return waiting.removeFirst();
+        }
+
         boolean isDone() {
             return calledUp == NONE && waiting.isEmpty();
         }
@@ -141,6 +160,7 @@ final class Key<C extends Taker> {
             }
         }
         firstRow = kept;
+        ended.waiting -= removed;
         return removed;
     }
 

@@ -154,14 +154,14 @@ public final class KeyOrder<C extends Taker> {
         if (!isAlone || key.closed || key.isResting() || !row.isNextWaiting()) return -1;
         if (Place.queueOffset(row.waiting.first()) >= next) return -1;
         passedOver--;
-        return row.waiting.removeFirst();
+        return row.removeFirst();
     }
 
     /** Other lines find out when they come to it. */
     private void takeOutOfTurn(Key<C> key, long place) {
         wasCalledUp(place, everything);
         Key.Row<C> row = key.find(place, everything);
-        if (row != null && row.waiting.remove(place)) passedOver--;
+        if (row != null && row.remove(place)) passedOver--;
     }
 
     private void hold(Key<C> key, long place) {
@@ -198,7 +198,7 @@ public final class KeyOrder<C extends Taker> {
             row = key.firstRow = new Key.Row<>(line, Place.lane(place), key.firstRow);
             if (line != everything) line.keys.add(key);
         }
-        if (row.waiting.add(place)) passedOver++;
+        if (row.add(place)) passedOver++;
     }
 
     /** A message has had its turn in a line, or was called up, and nobody there gets it: it is settled, held, or not wanted. */
@@ -358,7 +358,7 @@ public final class KeyOrder<C extends Taker> {
     }
 
     private void callUp(Key<C> key, Key.Row<C> row) {
-        long place = row.waiting.removeFirst();
+        long place = row.removeFirst();
         if (passedOver-- == MOST_PASSED_OVER) turns.roomIsMade();
         if (!row.line.callsUp.test(place)) return;
         row.line.calledUp.put(place, key);

@@ -17,8 +17,16 @@ public final class Line<C extends Taker> {
     /** Those with a {@link Key.Row} of this line; not kept for the line of those without a selector, which never ends. */
     final Set<Key<C>> keys = new HashSet<>();
 
+    /** Messages that wait for their keys. */
+    int waiting;
+
     /** @param callsUp gives a message that has waited, by its place, its turn; false when it is held or settled by now */
     public Line(LongPredicate callsUp) {
         this.callsUp = callsUp;
+    }
+
+    /** Whether a message waits here for its key. */
+    public boolean hasWaiting() {
+        return waiting > 0;
     }
 }
