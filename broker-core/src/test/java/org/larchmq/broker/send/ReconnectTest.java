@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.Answer;
@@ -207,6 +208,41 @@ class ReconnectTest {
         assertThat(stored()).isEmpty();
         commit(6);
         assertThat(replies.get(replies.size() - 1).code()).isEqualTo(ErrorCode.OK);
+    }
+
+    /** Neither such a question nor a commit of nothing needs a permission. */
+    @Test
+    void questionsAboutOutcomesDoNotMakeOtherProducersForgotten() {
+        othersStayKnownAfter((stranger, producerId) -> stranger.outcome(producerId, 1, position, reply -> {}));
+    }
+
+    @Test
+    void commitsOfNothingDoNotMakeOtherProducersForgotten() {
+        othersStayKnownAfter(
+                (stranger, producerId) -> stranger.commit(producerId, 1, List.of(), List.of(), reply -> {}));
+    }
+
+    private void othersStayKnownAfter(ObjLongConsumer<SimulatedClient> request) {
+        long since = position;
+        commit(5);
+        send(6, true);
+        SimulatedClient stranger = broker.connect();
+        for (long producerId = 100; producerId < 12_100; producerId++) request.accept(stranger, producerId);
+        broker.run();
+        restartAfterDeath();
+        assertThat(outcome(5, since)).isEqualTo(Answer.Fact.COMMITTED);
+        resend(since, 6, true);
+        assertThat(receipts).containsOnly(ErrorCode.OK);
+        assertThat(stored()).containsExactly(5L, 6L);
+    }
+
+    @Test
+    void aCommitThatOnlyAcknowledgesIsRemembered() {
+        send(1, true);
+        stored();
+        long[] received = {99, client.deliveries.get(0).sequence(), 1};
+        client.commit(PRODUCER, 5, List.of(), List.of(), replies::add, received);
+        assertThat(outcome(5, position)).isEqualTo(Answer.Fact.COMMITTED);
     }
 
     private void commit(long number) {
