@@ -90,6 +90,11 @@ public final class Settling {
         releaseHolders(true);
     }
 
+    /** Whether it settles no message. */
+    public boolean isEmpty() {
+        return soft.isEmpty() && logged.parts().isEmpty();
+    }
+
     /** What is settled of durable subscriptions. Read-only. */
     public AckList logged() {
         return logged;

@@ -129,6 +129,11 @@ final class Producer {
         fenced = Math.max(fenced, upTo);
     }
 
+    /** Whether it has stored or committed anything since it is known. */
+    boolean hasDoneWork() {
+        return used > 0 || committed != 0;
+    }
+
     void encode(ByteWriter out) {
         out.putLong(id).putLong(lastOffset).putLong(forgottenBelow).putLong(committed);
         out.putLong(fenced).putShort(used / 2);

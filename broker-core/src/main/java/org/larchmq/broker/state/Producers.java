@@ -1,13 +1,15 @@
 package org.larchmq.broker.state;
 
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
 /**
  * The producers that were heard of last, by id, at most so many; with one too many the quarter that was heard of longest
- * ago is forgotten. Which one that is follows from the log alone. Open addressing without boxing, since every tracked
- * message comes here. Shard thread only.
+ * ago is forgotten. Any client may ask for outcomes under new ids, so when more than a tenth have done nothing else, the
+ * older half of those goes instead. Which producers go follows from the log alone. Open addressing without boxing, since
+ * every tracked message comes here. Shard thread only.
  */
 final class Producers {
     /** Producers that are remembered. */
@@ -41,7 +43,7 @@ final class Producers {
     Producer heard(long id, long physicalOffset) {
         Producer producer = find(id);
         if (producer == null) {
-            if (count >= limit) forgetOldest();
+            if (count >= limit) makeRoom();
             producer = new Producer(id);
             if (forgottenBefore > 0) producer.mayHaveBeenForgotten();
             add(producer);
@@ -63,7 +65,7 @@ final class Producers {
     }
 
     private void add(Producer producer) {
-        if (++count > slots.length / 2) rebuild(slots.length * 2, Long.MIN_VALUE);
+        if (++count > slots.length / 2) rebuild(slots.length * 2, each -> true);
         put(producer);
     }
 
@@ -74,22 +76,35 @@ final class Producers {
         slots[at] = producer;
     }
 
-    private void forgetOldest() {
-        long[] offsets = new long[count];
-        int next = 0;
-        for (Producer producer : slots) if (producer != null) offsets[next++] = producer.lastOffset();
-        Arrays.sort(offsets);
-        forgottenBefore = Math.max(forgottenBefore, offsets[(count - 1) / 4] + 1);
-        rebuild(slots.length, forgottenBefore);
+    /** A producer without work loses only its fence: what is answered about its messages and commits stays true. */
+    private void makeRoom() {
+        long[] withoutWork = lastOffsetsOf(producer -> !producer.hasDoneWork());
+        if (withoutWork.length > limit / 10) {
+            long middle = withoutWork[withoutWork.length / 2];
+            rebuild(slots.length, producer -> producer.hasDoneWork() || producer.lastOffset() > middle);
+        } else {
+            long[] all = lastOffsetsOf(producer -> true);
+            forgottenBefore = Math.max(forgottenBefore, all[(count - 1) / 4] + 1);
+            rebuild(slots.length, producer -> producer.lastOffset() >= forgottenBefore);
+        }
         count = 0;
         for (Producer producer : slots) if (producer != null) count++;
         last = new Producer(0);
     }
 
-    private void rebuild(int size, long keepFrom) {
+    /** In ascending order. */
+    private long[] lastOffsetsOf(Predicate<Producer> isMeant) {
+        return Arrays.stream(slots)
+                .filter(producer -> producer != null && isMeant.test(producer))
+                .mapToLong(Producer::lastOffset)
+                .sorted()
+                .toArray();
+    }
+
+    private void rebuild(int size, Predicate<Producer> isKept) {
         Producer[] old = slots;
         slots = new Producer[size];
-        for (Producer producer : old) if (producer != null && producer.lastOffset() >= keepFrom) put(producer);
+        for (Producer producer : old) if (producer != null && isKept.test(producer)) put(producer);
     }
 
     private static int spread(long id) {

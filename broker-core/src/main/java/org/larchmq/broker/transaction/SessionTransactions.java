@@ -141,8 +141,11 @@ public final class SessionTransactions {
             return;
         }
         open.remove(transactionId);
-        write(transactionId, transaction.logId(room.numbers), namedBy, settling, messages);
-        if (messages.count() > 0 || staged != null) cycle.doneForSenderWhenCommitted(output, requestId);
+        boolean hasSent = messages.count() > 0 || staged != null;
+        // a commit of nothing needs no permission, and must not take a place among the remembered producers
+        Long rememberedFor = hasSent || !settling.isEmpty() ? namedBy : null;
+        write(transactionId, transaction.logId(room.numbers), rememberedFor, settling, messages);
+        if (hasSent) cycle.doneForSenderWhenCommitted(output, requestId);
         else cycle.doneWhenCommitted(output, requestId);
         consumers.forgetEmptyHanded();
         cycle.schedule();
