@@ -3,8 +3,12 @@ package org.larchmq.broker.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.broker.session.HalfRequest.Decide;
+import org.larchmq.broker.session.HalfRequest.Knowledge;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -70,5 +74,29 @@ class ReserveForOthersTest {
         int taken = 0;
         for (int i = 0; i < 110; i++) taken += takenFor(kind, "queue" + i);
         assertThat(taken).isEqualTo(MAX / 10);
+    }
+
+    @Test
+    void halvesWithADeliveryTimeCountAsDelayedMessagesBeforeTheyAreCommitted() {
+        int greedy = client.queue("greedy");
+        for (int i = 0; i < MAX - 1; i++) send(Kind.DELAYED, greedy);
+        assertThat(prepareDelayed(greedy)).isEqualTo(ErrorCode.OK);
+        MessageId last = new MessageId(7, sent);
+        broker = new SimulatedBroker(disk.afterPowerLoss(), clock, false, SETTINGS);
+        client = broker.connect();
+        assertThat(prepareDelayed(client.queue("greedy"))).isEqualTo(ErrorCode.LIMIT_REACHED);
+        assertThat(takenFor(Kind.DELAYED, "greedy")).isZero();
+
+        broker.answer(then -> client.half(new Decide("shop", last, Knowledge.ROLLED_BACK, false), then));
+        assertThat(takenFor(Kind.DELAYED, "greedy")).isEqualTo(1);
+        assertThat(prepareDelayed(client.queue("modest"))).isEqualTo(ErrorCode.OK);
+        assertThat(takenFor(Kind.DELAYED, "modest")).isEqualTo(MAX / 1000 - 1);
+    }
+
+    private ErrorCode prepareDelayed(int handle) {
+        long due = clock.currentTimeMillis() + 3_600_000;
+        byte[] message = SimulatedClient.message(7, ++sent, new byte[1], true, 4, 0, null, due);
+        return broker.answer(then -> client.prepareHalf("shop", handle, List.of(message), then))
+                .code();
     }
 }
