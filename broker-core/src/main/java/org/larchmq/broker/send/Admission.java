@@ -4,7 +4,9 @@ import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.Schedule;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -24,6 +26,7 @@ public final class Admission {
 
     private final CommitLog log;
     private final Schedule schedule;
+    private final HalfMessages halves;
     private final LimitWithReserve delayed;
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
@@ -33,9 +36,10 @@ public final class Admission {
      * @param maxMessageBytes largest encoded message, whole or in parts
      * @param maxEntryBytes   largest entry of a log with segments of this size
      */
-    public Admission(CommitLog log, Schedule schedule, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
+    public Admission(CommitLog log, ShardState state, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
         this.log = log;
-        this.schedule = schedule;
+        this.schedule = state.schedule();
+        this.halves = state.halves();
         this.delayed = new LimitWithReserve(maxDelayed);
         this.maxMessageBytes = maxMessageBytes;
         int storableBytes = Math.min(maxMessageBytes, maxEntryBytes - ENTRY_OVERHEAD_BYTES);
@@ -71,9 +75,10 @@ public final class Admission {
     /** Whether the message has a delivery time, and so many wait for theirs that it cannot be taken. */
     public boolean isScheduleFull(Destination destination, MessageRef message) {
         if (message.deliveryTimeMillis() <= 0) return false;
+        int waiting = schedule.size() + halves.delayedMessages(); // the commit of a half cannot be refused
         // any client can make thousands of temporary destinations
-        if (destination.kind().isTemporary()) return schedule.size() >= delayed.max();
-        return !delayed.admits(schedule.size(), destination.delayedMessages());
+        if (destination.kind().isTemporary()) return waiting >= delayed.max();
+        return !delayed.admits(waiting, destination.delayedMessages() + halves.delayedMessagesFor(destination.id()));
     }
 
     /** Says what to do when {@link #isScheduleFull}. */

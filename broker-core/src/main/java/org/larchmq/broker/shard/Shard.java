@@ -128,7 +128,7 @@ public final class Shard {
 
         Admission admission = new Admission(
                 log,
-                state.schedule(),
+                state,
                 settings.schedule().max(),
                 settings.limits().maxMessageBytes(),
                 store.logSettings().maxEntryBytes());

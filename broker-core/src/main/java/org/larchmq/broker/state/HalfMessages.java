@@ -37,6 +37,8 @@ public final class HalfMessages implements StatePart {
     private final SlotIndex byId = new SlotIndex();
     private final RememberedIds decided;
     private final Map<Integer, Integer> byDestination = new HashMap<>();
+    private final Map<Integer, Integer> delayedByDestination = new HashMap<>();
+    private int delayed;
     private final Map<Owner, Long> owners = new HashMap<>();
     private final NumberHeap byCheck = new NumberHeap() { // slots of first messages
                 @Override
@@ -223,6 +225,16 @@ public final class HalfMessages implements StatePart {
         return byDestination.getOrDefault(destinationId, 0);
     }
 
+    /** Messages of halves that go into the schedule when they are committed. */
+    public int delayedMessages() {
+        return delayed;
+    }
+
+    /** The part of {@link #delayedMessages} that is for one destination. */
+    public int delayedMessagesFor(int destinationId) {
+        return delayedByDestination.getOrDefault(destinationId, 0);
+    }
+
     /** Whether a half has a message for a destination. */
     public boolean haveMessagesFor(int destinationId) {
         return byDestination.containsKey(destinationId);
@@ -304,7 +316,18 @@ public final class HalfMessages implements StatePart {
         HalfMessage message = rows.get(slot);
         byId.add(slot, hash.of(message.producerId(), message.sequence()));
         if (message.index() == 0) byCheck.add(slot);
-        byDestination.merge(message.destinationId(), 1, Integer::sum);
+        tally(message, 1);
+    }
+
+    private void tally(HalfMessage message, int more) {
+        byDestination.merge(message.destinationId(), more, HalfMessages::sumOrNone);
+        if (message.deliverAtMillis() == 0) return;
+        delayed += more;
+        delayedByDestination.merge(message.destinationId(), more, HalfMessages::sumOrNone);
+    }
+
+    private static Integer sumOrNone(int before, int more) {
+        return before + more == 0 ? null : before + more;
     }
 
     private void decide(long physicalOffset, HalfDecided half) {
@@ -333,7 +356,7 @@ public final class HalfMessages implements StatePart {
         HalfMessage message = rows.get(slot);
         byId.remove(slot);
         if (message.index() == 0) byCheck.remove(slot);
-        byDestination.computeIfPresent(message.destinationId(), (id, left) -> left == 1 ? null : left - 1);
+        tally(message, -1);
         rows.remove(slot);
         return message;
     }
