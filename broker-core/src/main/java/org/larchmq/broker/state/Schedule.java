@@ -268,6 +268,11 @@ public final class Schedule implements StatePart {
         return orphans > delayed.size() / 16 || delayed.tidy();
     }
 
+    /** As {@link #tidy}, but there is more to do until the last message of an ended destination is taken out. */
+    public boolean tidyFully() {
+        return tidy() || orphans > 0;
+    }
+
     private void removeOrphans(int run) {
         delayed.removeOfRun(run, message -> {
             if (!isOrphan(message)) return false;

@@ -103,9 +103,13 @@ public final class FollowerStore {
         Checkpointer checkpointer = new Checkpointer(settings, store, clock, loop, checkpointThread, failed);
         // the state of one that takes over has its new epoch, which may still be taken back
         checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
-        SettledRows settled = new SettledRows(store.state(), step -> loop.execute(() -> asFollower(step, failed)));
-        checkpointer.onSegmentsDeleted(
-                () -> settled.forgetBefore(Math.min(appliedOffset, checkpointer.neededByOthers())));
+        Executor steps = step -> loop.execute(() -> asFollower(step, failed));
+        SettledRows settled = new SettledRows(store.state(), steps);
+        ScheduleTidying tidying = new ScheduleTidying(store.state().schedule(), steps);
+        checkpointer.onSegmentsDeleted(() -> {
+            settled.forgetBefore(Math.min(appliedOffset, checkpointer.neededByOthers()));
+            tidying.start();
+        });
         return checkpointer;
     }
 
