@@ -18,6 +18,7 @@ import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.SpringTransactions;
 import org.larchmq.jms.extension.TransactionalProducer;
 import org.larchmq.tck.conformance.AgainstBroker;
+import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
@@ -27,7 +28,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Half messages are decided by the transaction in which they are sent. */
 class SpringTransactionsTest extends AgainstBroker {
     /** Of a resource that takes everything, or fails at the commit. */
-    private static final class Manager extends AbstractPlatformTransactionManager {
+    private static final class Manager extends AbstractPlatformTransactionManager implements SavepointManager {
         private static final long serialVersionUID = 1;
         private boolean failsAtCommit;
 
@@ -46,6 +47,17 @@ class SpringTransactionsTest extends AgainstBroker {
 
         @Override
         protected void doRollback(DefaultTransactionStatus status) {}
+
+        @Override
+        public Object createSavepoint() {
+            return new Object();
+        }
+
+        @Override
+        public void rollbackToSavepoint(Object savepoint) {}
+
+        @Override
+        public void releaseSavepoint(Object savepoint) {}
     }
 
     private static final LocalTransactionListener NOBODY_KNOWS = new LocalTransactionListener() {
@@ -100,6 +112,22 @@ class SpringTransactionsTest extends AgainstBroker {
         });
         assertHolds(queue);
         assertThat(half.commit().state()).isEqualTo(Outcome.State.ROLLED_BACK);
+    }
+
+    /** That is how a method with the propagation NESTED fails. */
+    @Test
+    void aRollbackToASavepointLeavesTheMessagesBeforeItUndecided() throws JMSException {
+        Queue queue = newQueue();
+        HalfMessage undone = prepare(queue, "undone");
+        HalfMessage later = prepare(queue, "later");
+        transaction.executeWithoutResult(status -> {
+            Object savepoint = status.createSavepoint();
+            SpringTransactions.join(undone);
+            status.rollbackToSavepoint(savepoint);
+            SpringTransactions.join(later);
+        });
+        assertThat(undone.rollback().state()).isEqualTo(Outcome.State.ROLLED_BACK);
+        assertHolds(queue, "later");
     }
 
     @Test
