@@ -16,6 +16,10 @@ import org.larchmq.jms.internal.half.Knowledge;
  * outbox.enter(connection, half.id()); // in the same transaction, for LocalTransactionListener.check
  * }</pre>
  *
+ * <p>A rollback to a savepoint (propagation {@code NESTED}) may undo the work that a message is about. The commit then does not
+ * decide the messages that were joined before that rollback: the broker asks {@link LocalTransactionListener#check}. Spring tells
+ * of savepoints from version 6.2 on; with an earlier one, do not join in a nested transaction.
+ *
  * <p>Looks for Spring's classes (spring-tx) when it is called: the client does not depend on them.
  */
 public final class SpringTransactions {
@@ -57,12 +61,23 @@ public final class SpringTransactions {
     }
 
     /** Stands for a TransactionSynchronization. */
-    private record EndOfTransaction(HalfMessage half) implements InvocationHandler {
+    private static final class EndOfTransaction implements InvocationHandler {
+        private final HalfMessage half;
+        private boolean mayBeUndone;
+
+        EndOfTransaction(HalfMessage half) {
+            this.half = half;
+        }
+
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             return switch (method.getName()) {
                 case "afterCompletion" -> {
                     ended((Integer) arguments[0]);
+                    yield null;
+                }
+                case "savepointRollback" -> {
+                    mayBeUndone = true;
                     yield null;
                 }
                 case "equals" -> proxy == arguments[0];
@@ -74,7 +89,7 @@ public final class SpringTransactions {
 
         private void ended(int status) {
             half.ended();
-            Knowledge known = status == COMMITTED
+            Knowledge known = status == COMMITTED && !mayBeUndone
                     ? Knowledge.COMMITTED
                     : status == ROLLED_BACK ? Knowledge.ROLLED_BACK : Knowledge.UNKNOWN;
             half.decide(known);
