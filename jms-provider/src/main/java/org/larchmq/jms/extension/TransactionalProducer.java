@@ -54,14 +54,20 @@ public final class TransactionalProducer {
         HalfMessage half = prepare(messages);
         half.begins();
         Decision decision = Decision.UNKNOWN;
+        boolean wasInterrupted = false;
         try {
             decision = listener.execute(half, argument);
         } catch (Exception e) {
+            wasInterrupted = e instanceof InterruptedException;
             half.threw(e);
         } finally {
             half.ended();
         }
-        return half.decide(knowledge(decision));
+        try {
+            return half.decide(knowledge(decision));
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt(); // last, so that the broker is still told
+        }
     }
 
     /** Stores messages that the caller decides about, with {@link HalfMessage#commit} or {@link HalfMessage#rollback}. */
