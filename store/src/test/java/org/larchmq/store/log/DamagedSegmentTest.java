@@ -165,6 +165,18 @@ class DamagedSegmentTest {
         assertKeptAndMended(disk, end, "missing");
     }
 
+    @Test
+    void theHeaderOfAMissingSegmentWaitsForRoom() {
+        SimulatedDisk disk = stopped();
+        disk.delete(path(SEGMENT_BYTES));
+        Replica replica = ReplicaFixture.openFrom(disk, end);
+        disk.capacity(disk.heldBytes());
+        assertThat(replica.copy().mendAlone(SEGMENT_BYTES, SEGMENT_BYTES + SegmentHeader.HEADER_BYTES))
+                .isTrue();
+        disk.capacity(Long.MAX_VALUE);
+        assertMended(replica, "with room");
+    }
+
     /** Otherwise a leader would tell a follower that their logs have nothing in common. */
     @Test
     void theEpochOfDamagedEntriesIsThatOfTheEntriesAroundThem() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.DiskWrapper;
+import org.larchmq.store.io.ReadPace;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -83,6 +85,55 @@ class UnreadableSectorTest {
         assertThatThrownBy(this::repair).hasMessageContaining("IO_ERROR");
         bad.clear();
         assertThat(recovered()).hasSize(9000);
+    }
+
+    @Test
+    void aReplicaHasAnUnreadableBlockReplacedWithEntriesOfAnother() {
+        closedLog(200);
+        ReplicaLog other = replicaOn(simulated.copy());
+        ReplicaLog own = replicaOn(disk);
+        bad.addAll(List.of(2L * BLOCK, 5L * BLOCK));
+        for (VerifyReport.Fault fault : scrubbed(own)) {
+            long from = fault.physicalOffset();
+            if (!own.mendAlone(from, from + fault.bytes())) own.mend(other.read(from, 3 * BLOCK));
+        }
+        assertThat(bad).isEmpty();
+        assertThat(scrubbed(own)).isEmpty();
+    }
+
+    @Test
+    void theScrubReportsAnUnreadableBlockThatHeldOnlyZeros() {
+        var settings = new CommitLogSettings(2 << 20, 64 << 10, 4 * BLOCK, 0, 512 << 10, 32 << 10, 1024, 4);
+        CommitLog log = LogFixture.create(disk, settings, SegmentHead.NONE);
+        LogFixture.recover(log, 0);
+        long zeros = LogFixture.append(log, 0, 3 * BLOCK);
+        LogFixture.flush(log);
+        ReplicaLog replica = log.replica();
+        bad.add((long) BLOCK);
+        assertThat(scrubbed(replica)).extracting(VerifyReport.Fault::physicalOffset).containsExactly(zeros);
+    }
+
+    @Test
+    void aSegmentWithTooManyUnreadableBlocksIsNotTakenForADamagedHeader() {
+        closedLog(9000);
+        ReplicaLog own = replicaOn(disk);
+        for (long block = 1; block < 300; block++) bad.add(block * BLOCK);
+        assertThat(scrubbed(own)).isNotEmpty().allSatisfy(fault -> {
+            long from = fault.physicalOffset();
+            assertThat(own.mendAlone(from, from + fault.bytes())).isFalse();
+        });
+    }
+
+    private static ReplicaLog replicaOn(Disk on) {
+        CommitLog log = LogFixture.create(on, SETTINGS, SegmentHead.NONE);
+        LogFixture.recover(log, 0);
+        return log.replica();
+    }
+
+    private static List<VerifyReport.Fault> scrubbed(ReplicaLog log) {
+        List<VerifyReport.Fault> found = new ArrayList<>();
+        log.scrubCommitted().run(ReadPace.NONE, found::add);
+        return found;
     }
 
     private List<Long> closedLog(int messages) {
