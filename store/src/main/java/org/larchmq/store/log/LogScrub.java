@@ -23,6 +23,8 @@ public final class LogScrub {
     private ReadPace pace;
     private Consumer<VerifyReport.Fault> report;
     private LogScanner scanner;
+    private Segment listed; // the segment that is being checked, as the log has it
+    private UnreadableBlocks unreadable; // of that segment
     private final NavigableMap<Long, Long> holes = new TreeMap<>();
     private long checkedBytes;
 
@@ -69,12 +71,15 @@ public final class LogScrub {
     }
 
     private void check(Segment segment) {
+        listed = segment;
+        unreadable = new UnreadableBlocks();
+        long stop = Math.min(segment.endOffset(), end);
         try {
-            checkHeader(segment);
-            checkEntries(segment, Math.min(segment.endOffset(), end));
+            Segment forgiving = segment.readPast(unreadable);
+            checkHeader(forgiving);
+            checkEntries(forgiving, stop);
         } catch (StoreException e) {
-            pace.afterRead(0); // the files are closed after the pace was stopped
-            found(segment, segment.baseOffset(), segment.endOffset(), "it cannot be read: " + e.getMessage());
+            found(segment, segment.firstEntryOffset(), stop, "it cannot be read: " + e.getMessage());
         }
     }
 
@@ -90,7 +95,7 @@ public final class LogScrub {
     private void checkEntries(Segment segment, long stop) {
         long offset = segment.firstEntryOffset();
         while (offset < stop) {
-            if (scanner.isEntry(segment, offset)) {
+            if (isReadableEntry(segment, offset)) {
                 int sizeBytes = scanner.sizeBytes();
                 if (scanner.type() == EntryFormat.HOLE) holes.put(offset, offset + sizeBytes);
                 if (scanner.type() == EntryFormat.FILLER) checkFiller(segment, offset, sizeBytes);
@@ -99,10 +104,17 @@ public final class LogScrub {
             } else {
                 long next = scanner.nextEntry(segment, offset + EntryFormat.ALIGNMENT);
                 if (next < 0 || next > stop) next = stop;
-                found(segment, offset, next, "no valid entry");
+                String what = unreadable.touch(offset, next) ? "the disk cannot read a block" : "no valid entry";
+                found(segment, offset, next, what);
                 offset = next;
             }
         }
+    }
+
+    /** An unreadable block reads as zeros, which may be just what the entry had there. */
+    private boolean isReadableEntry(Segment segment, long offset) {
+        return scanner.isEntry(segment, offset)
+                && !unreadable.touch(offset, offset + EntryFormat.checkedBytes(scanner.type(), scanner.sizeBytes()));
     }
 
     private void checkFiller(Segment segment, long offset, int sizeBytes) {
@@ -112,7 +124,8 @@ public final class LogScrub {
     }
 
     private void found(Segment segment, long from, long to, String what) {
-        boolean deletedMeanwhile = files.find(segment.baseOffset()) != segment;
+        pace.afterRead(0); // the files are closed after the pace was stopped
+        boolean deletedMeanwhile = files.find(segment.baseOffset()) != listed;
         if (deletedMeanwhile || !isCommitted && from >= files.cutFrom()) return;
         report.accept(new VerifyReport.Fault(segment.file(), from - segment.baseOffset(), from, to - from, what));
     }

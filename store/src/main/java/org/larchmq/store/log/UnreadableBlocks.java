@@ -9,8 +9,8 @@ import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
 /**
- * Lets verify and repair read past bad sectors: a block that the disk cannot read is remembered, and reads as zeros. Too many
- * of them mean that the disk is gone and its bytes may be whole, so that the error is passed on. One thread.
+ * Lets verify, repair and the scrub read past bad sectors: a block that the disk cannot read is remembered, and reads as zeros.
+ * Too many of them mean that the disk is gone and its bytes may be whole, so that the error is passed on. One thread.
  */
 final class UnreadableBlocks {
     /** A page of the operating system: it writes a whole one without reading it first. */
@@ -32,6 +32,12 @@ final class UnreadableBlocks {
     /** Those that were met so far, in order of physicalOffset. */
     Collection<Block> all() {
         return blocks.values();
+    }
+
+    /** Whether one of the blocks that were met so far has bytes between two physicalOffsets. */
+    boolean touch(long from, long to) {
+        Long last = blocks.lowerKey(to);
+        return last != null && last + BLOCK_BYTES > from;
     }
 
     /** Returns the file of the segment with a base offset as one whose bad blocks read as zeros. */
