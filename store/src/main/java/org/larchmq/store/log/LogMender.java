@@ -14,16 +14,22 @@ final class LogMender {
     }
 
     /**
-     * Writes what is known without another replica: a segment's header, or a zero where no entry is.
+     * Writes what is known without another replica: a segment's header, or a zero where no entry is. Does nothing
+     * on a full disk.
      *
      * @return false when entries are damaged, which are longer than a byte
      */
     boolean mendAlone(long from, long to) {
         Segment segment = files.find(from);
         if (segment == null) return true; // deleted meanwhile
-        if (from == segment.baseOffset()) files.writeHeader(segment);
-        else if (to - from == 1) segment.write(ByteBuffer.allocate(1), from);
-        else return false;
+        try {
+            if (from == segment.baseOffset()) files.writeHeader(segment);
+            else if (to - from == 1) segment.write(ByteBuffer.allocate(1), from);
+            else return false;
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            return true; // the next scrub finds it again
+        }
         segment.force(false);
         return true;
     }
