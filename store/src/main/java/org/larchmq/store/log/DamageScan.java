@@ -2,6 +2,7 @@ package org.larchmq.store.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.larchmq.store.io.Disk;
 
 /** Finds every range of a log that is not a valid entry although it had been flushed, by the rule of {@link LogRecovery}. */
 final class DamageScan {
@@ -14,6 +15,8 @@ final class DamageScan {
     private long validBytes;
     /** Everything below is proven to have been flushed. */
     private long flushed;
+    /** False on a replica, whose entries speak of the disk of their leader. */
+    private boolean believesEntries = true;
 
     DamageScan(SegmentFiles files, LogScanner scanner, String where) {
         this.files = files;
@@ -30,6 +33,20 @@ final class DamageScan {
     record Damage(Segment segment, String file, long from, long to, boolean headerOnly) {}
 
     record Result(long entries, long validBytes, long endOffset, List<Damage> damages) {}
+
+    /** Scans everything, and takes from the files beside the segments how far the log was flushed; see the overload. */
+    Result run(Disk disk, String directory, LogNeeds needs) {
+        long closedAt =
+                CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
+        long knownFlushed = Math.max(needs.flushedOffset(), closedAt);
+        if (FlushProof.exists(disk, directory)) {
+            try (FlushProof proof = FlushProof.open(disk, directory)) {
+                knownFlushed = Math.max(knownFlushed, proof.flushedOffset());
+                believesEntries = proof.isLost(); // then nothing better is known
+            }
+        }
+        return run(needs.oldestOffset(), knownFlushed);
+    }
 
     /**
      * Scans everything. Bad bytes are damage below {@code knownFlushed}, and where a later entry says that they were flushed.
@@ -74,7 +91,7 @@ final class DamageScan {
                 if (scanner.type() > 0) entries++;
                 if (scanner.type() != EntryFormat.HOLE) {
                     scanner.expectEpochFrom(scanner.epoch());
-                    flushed = Math.max(flushed, scanner.flushedOffset());
+                    if (believesEntries) flushed = Math.max(flushed, scanner.flushedOffset());
                 }
                 int aligned = EntryFormat.aligned(scanner.sizeBytes());
                 validBytes += aligned;

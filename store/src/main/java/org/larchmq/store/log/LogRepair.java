@@ -42,14 +42,11 @@ public final class LogRepair {
             Consumer<LostRange> beforeGivingUp,
             ReadPace pace) {
         EntryChecksum checksum = EntryChecksum.crc32c();
-        long closedAt =
-                CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
-        long knownFlushed = Math.max(needs.flushedOffset(), closedAt);
         var lost = new ArrayList<LostRange>();
         try (var files = new SegmentFiles(disk, directory, settings.segmentSizeBytes(), Randomness.secure())) {
             UnreadableBlocks unreadable = files.loadPastReadErrors();
             var ranges = new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory))
-                    .run(needs.oldestOffset(), knownFlushed);
+                    .run(disk, directory, needs);
             for (UnreadableBlocks.Block block : unreadable.all()) {
                 overwrite(block, files, ranges.damages(), beforeGivingUp.andThen(lost::add));
             }

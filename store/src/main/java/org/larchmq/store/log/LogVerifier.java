@@ -26,18 +26,15 @@ public final class LogVerifier {
     }
 
     /**
-     * Verifies a log. When it was closed cleanly, its end is known, and missing entries there are reported, too.
+     * Verifies a log. When it was closed cleanly or is a replica's, its end is known, and missing entries there are reported, too.
      *
      * @param pace is called after each read, and may show how far the work has got
      */
     public static VerifyReport verify(Disk disk, String directory, LogNeeds needs, ReadPace pace) {
-        long closedAt =
-                CloseMarker.read(disk, directory).map(CloseMarker::endOffset).orElse(0L);
         try (var files = new SegmentFiles(disk, directory, 0, LogVerifier::noSalt)) {
             UnreadableBlocks unreadable = files.loadPastReadErrors();
             var scanner = new LogScanner(EntryChecksum.crc32c(), pace);
-            var result = new DamageScan(files, scanner, disk.describe(directory))
-                    .run(needs.oldestOffset(), Math.max(needs.flushedOffset(), closedAt));
+            var result = new DamageScan(files, scanner, disk.describe(directory)).run(disk, directory, needs);
             var faults = new ArrayList<VerifyReport.Fault>();
             for (DamageScan.Damage damage : result.damages()) faults.add(fault(damage));
             for (Segment segment : files.all()) {
