@@ -36,6 +36,7 @@ public final class FollowerStore {
     private final RecoveredStore store;
     private final Replay replay;
     private final boolean lostFlushed;
+    private final int recoveredEpoch;
     private boolean fromLogAlone;
     private boolean leads;
     private boolean isDiscarded;
@@ -56,6 +57,7 @@ public final class FollowerStore {
         this.fromLogAlone = fromLogAlone;
         this.appliedOffset = report.visitedEnd();
         this.lostFlushed = report.lostFlushed();
+        this.recoveredEpoch = report.lastEpoch();
         if (store.log().isReplica()) showApplied();
     }
 
@@ -202,7 +204,8 @@ public final class FollowerStore {
     /** Begins the epoch after the last one; see the overload. For a broker that stands alone. */
     public RecoveredStore lead() {
         applyRest(); // the last epoch may be in it
-        return lead(store.state().epoch() + 1);
+        // the state lacks an epoch whose first entry repair has given up
+        return lead(Math.max(store.state().epoch(), recoveredEpoch) + 1);
     }
 
     /** Applies the whole log: with all of it committed, or with this replica elected to lead. */

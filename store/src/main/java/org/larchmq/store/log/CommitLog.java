@@ -121,9 +121,7 @@ public final class CommitLog implements AutoCloseable {
         CloseMarker.remove(disk, directory);
         appender.recovered(files.last(), recoveredEnd, outcome.lastEpoch());
         recovered = true;
-        long visited = outcome.visitedEnd();
-        return new RecoveryReport(
-                startOffset(), recoveredEnd, outcome.entries(), outcome.cutBytes(), clean, lostFlushed, visited);
+        return outcome.report(startOffset(), clean, lostFlushed);
     }
 
     /** Whether other brokers have this log, too. */

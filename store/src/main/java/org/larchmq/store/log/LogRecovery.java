@@ -69,7 +69,13 @@ final class LogRecovery {
             boolean headComplete,
             int lastEpoch,
             boolean lostFlushed,
-            long visitedEnd) {}
+            long visitedEnd) {
+        /** @param isLost whether anything tells that flushed entries are missing */
+        RecoveryReport report(long startOffset, boolean isClean, boolean isLost) {
+            return new RecoveryReport(
+                    startOffset, endOffset, entries, cutBytes, isClean, isLost, visitedEnd, lastEpoch);
+        }
+    }
 
     /**
      * Walks the log, and cuts a torn tail.

@@ -11,6 +11,7 @@ package org.larchmq.store.log;
  * @param lostFlushed    whether something is missing that had been flushed, so that the leader may have counted on it; only
  *                       a replica goes on then
  * @param visitedEnd     where the last entry ends that was visited: on a replica those stay unvisited that may be taken back
+ * @param lastEpoch      of the last entry that was read, visited or not; 0 when there was none
  */
 public record RecoveryReport(
         long startOffset,
@@ -19,4 +20,5 @@ public record RecoveryReport(
         long cutBytes,
         boolean cleanlyClosed,
         boolean lostFlushed,
-        long visitedEnd) {}
+        long visitedEnd,
+        int lastEpoch) {}
