@@ -12,6 +12,7 @@ import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
+import org.larchmq.store.log.ReplicaLog;
 
 /** A shard with its store, from recovery to the last flush. */
 public final class ShardRuntime implements AutoCloseable {
@@ -58,6 +59,7 @@ public final class ShardRuntime implements AutoCloseable {
      */
     public static Leading recover(
             BrokerSettings settings, Disk disk, Clock clock, Executor background, LogOpening logs) {
+        ReplicaLog.expectNoProof(disk, DataDirectory.COMMIT_LOG);
         RecoveredStore store = new StoreRecovery(settings, disk, clock, background, logs)
                 .open(new Catalog(disk, DataDirectory.CATALOG))
                 .lead();

@@ -70,6 +70,11 @@ final class FlushProof implements AutoCloseable {
         try (FlushProof proof = open(disk, directory)) {
             if (!proof.isLost()) return;
         }
+        delete(disk, directory);
+    }
+
+    /** Makes the log that of a broker that stands alone; durable on return. */
+    static void delete(Disk disk, String directory) {
         disk.delete(path(directory));
         disk.syncDirectory(directory);
     }

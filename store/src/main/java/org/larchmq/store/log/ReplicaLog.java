@@ -243,6 +243,14 @@ public final class ReplicaLog {
     }
 
     /**
+     * Says that no other broker has a log; call it before the log is opened. Deletes the proof that a founding has left which was
+     * cut short. Otherwise recovery would cut the log at its first damage, to fetch the rest from others.
+     */
+    public static void expectNoProof(Disk disk, String directory) {
+        if (FlushProof.exists(disk, directory)) FlushProof.delete(disk, directory);
+    }
+
+    /**
      * Deletes a proof that cannot be read and has no log beside it, as a crash leaves it in the first start of a replica. Call it
      * before the log is opened, and only for a replica that does not count yet: for any other, that is a loss.
      */
