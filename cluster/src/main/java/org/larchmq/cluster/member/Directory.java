@@ -45,6 +45,7 @@ public final class Directory {
 
     private static final String TLS = MEMBERSHIP + "/tls";
     private static final String REMOVED = MEMBERSHIP + "/removed";
+    private static final String NEEDS_RECOVER = MEMBERSHIP + "/needs-recover";
     private static final int LONGEST_TEXT = 4_096;
 
     private final Workplace place;
@@ -108,8 +109,30 @@ public final class Directory {
         place.disk().syncDirectory(MEMBERSHIP);
     }
 
-    /** @throws CannotJoin when its replica was removed from the cluster */
+    /**
+     * Keeps the broker of a member's directory from starting until it is made a cluster of its own; durable on return. Call it
+     * before the log is changed without a leader: the other replicas would take that log for the same as theirs.
+     */
+    public static void leaveCluster(Disk disk) {
+        try (DiskFile mark = disk.open(NEEDS_RECOVER, true)) {
+            mark.force(true);
+        }
+        disk.syncDirectory(MEMBERSHIP);
+    }
+
+    /** Whether {@link #leaveCluster} keeps the broker of a directory from starting. */
+    public static boolean needsRecover(Disk disk) {
+        return disk.exists(NEEDS_RECOVER);
+    }
+
+    /** @throws CannotJoin when its replica has left the cluster, or was removed from it */
     void checkNotRemoved() {
+        if (needsRecover(place.disk())) {
+            throw new CannotJoin("the log in " + settings.dataDirectory() + " differs from those of the other replicas,"
+                    + " since 'larchmq repair' has changed it or 'larchmq cluster recover' was cut short. Remedy: if"
+                    + " another broker has the log, start this one with an empty data directory and --seed, and run"
+                    + " 'larchmq cluster replace'; otherwise run 'larchmq cluster recover --accept-loss'");
+        }
         if (!place.disk().exists(REMOVED)) return;
         try (DiskFile file = place.disk().open(REMOVED, false)) {
             ByteBuffer text = ByteBuffer.allocate((int) Math.min(file.size(), LONGEST_TEXT));
@@ -178,6 +201,7 @@ public final class Directory {
         if (before == null) return List.of();
         roster.read(before); // has the addresses
         List<Long> others = new ArrayList<>(before.removed());
+        others.remove(Long.valueOf(self.bits()));
         for (ClusterChanged.Voter voter : before.voters()) {
             if (voter.replicaId() != self.bits()) others.add(voter.replicaId());
         }
@@ -192,6 +216,7 @@ public final class Directory {
         FollowerStore store = open();
         int epoch;
         try {
+            if (isMember()) leaveCluster(place.disk());
             RecoveredStore leading = store.lead();
             List<Long> others = others(leading, replica, roster);
             // the cluster of a restored backup may still run, and must not be told to stop
@@ -207,12 +232,23 @@ public final class Directory {
         }
         place.disk().createDirectories(MEMBERSHIP);
         Ballot first = new Ballot(epoch, replica, false);
-        return QuorumFile.create(place.disk(), MEMBERSHIP, new Identity(clusterId, SHARD, replica), first);
+        QuorumFile made = QuorumFile.create(place.disk(), MEMBERSHIP, new Identity(clusterId, SHARD, replica), first);
+        forgetOldCluster();
+        return made;
+    }
+
+    /** Deletes the files that kept the replica out of its old cluster; durable on return. */
+    private void forgetOldCluster() {
+        for (String mark : List.of(REMOVED, NEEDS_RECOVER)) {
+            if (!place.disk().exists(mark)) continue;
+            place.disk().delete(mark);
+            place.disk().syncDirectory(MEMBERSHIP);
+        }
     }
 
     /** Replaces a proof that is lost, too: a lone voter without one would never lead. */
     private static void proveFlushed(ReplicaLog log) {
-        log.keepProof(log.mark()); // no more is called committed: if this is cut short, the old cluster may go on
+        log.keepProof(log.mark()); // no more is called committed: this may still be cut short
         log.syncProof();
     }
 }
