@@ -22,6 +22,8 @@ import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.MemoryDisk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.CommitLogSettings;
+import org.larchmq.store.log.LogRepair;
 
 /** What a member does when files of its data directory are gone, or cannot be opened. */
 class DiskTroubleTest {
@@ -175,6 +177,34 @@ class DiskTroubleTest {
             survivor.makeCluster();
         }
         members.start(first.options, Extras.NONE).awaitStatus("answers=leader");
+    }
+
+    @Test
+    void aRepairedReplicaStartsOnlyAsANewClusterAndIsCopied() throws Exception {
+        TestMember first = members.start(Options.first(), Extras.NONE);
+        first.awaitStatus("answers=leader");
+        first.send(true);
+        first.close();
+        Disk disk = first.options.disk();
+        try (DiskFile segment = disk.open(SEGMENT, false)) {
+            segment.write(ByteBuffer.allocate(Long.BYTES), FIRST_ENTRY);
+        }
+        Directory.leaveCluster(disk);
+        CommitLogSettings sizes = CommitLogSettings.withSegmentSize(1 << 20, disk.totalBytes());
+        assertThat(LogRepair.repair(disk, "commitlog", sizes, 0, lost -> {}).lost())
+                .hasSize(1);
+        try (TestMember refused = new TestMember(first.options)) {
+            assertThat(refused.refusal()).contains("larchmq cluster recover", "larchmq cluster replace");
+        }
+
+        try (Survivor survivor = new Survivor(first.settings, disk)) {
+            survivor.makeCluster();
+        }
+        Extras ofThisVersion = Extras.ofLevel(EntryKinds.featureLevel());
+        TestMember recovered = members.start(first.options, ofThisVersion);
+        recovered.awaitMessage();
+        members.start(Options.joining(recovered), ofThisVersion);
+        recovered.awaitInStep(2, 2);
     }
 
     private static Survivor.Findings look(TestMember stopped) {

@@ -2,7 +2,6 @@ package org.larchmq.server.cli;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.store.catalog.DataDirectory;
@@ -35,7 +34,10 @@ final class RepairCommand implements Callable<Integer> {
     @Mixin
     private SettingOptions settings;
 
-    @Option(names = "--accept-loss", description = "Repair the log of a cluster's broker, when no other broker has it.")
+    @Option(
+            names = "--accept-loss",
+            description = "Repair the log of a cluster's broker, when no other broker has it. The broker leaves its cluster"
+                    + " by that, and starts again after 'cluster recover'.")
     private boolean acceptLoss;
 
     @Override
@@ -49,22 +51,34 @@ final class RepairCommand implements Callable<Integer> {
                 throw new CommandException(
                         ExitCodes.FAILED,
                         "this broker belongs to a cluster, whose other brokers have what a repair would give up. Remedy: start"
-                                + " it, and they mend its log; if no other broker has the log, repeat this command with --accept-loss");
+                                + " it, and they mend its log; if no other broker has the log, repeat this command with --accept-loss,"
+                                + " which takes this broker out of its cluster");
             }
             CommitLogSettings sizes = sizes(store.disk(), segmentSizeBytes);
             LogNeeds needs = store.needs(spec.commandLine().getOut()::println);
             RepairReport report;
             try (ReadProgress progress = store.progress()) {
-                Consumer<LostRange> beforeGivingUp = range -> {
-                    progress.clear();
-                    report(range);
-                };
-                report = LogRepair.repair(
-                        store.disk(), DataDirectory.COMMIT_LOG, sizes, needs, beforeGivingUp, progress::read);
+                LogRepair.Witness witness = witness(store, progress);
+                report = LogRepair.repair(store.disk(), DataDirectory.COMMIT_LOG, sizes, needs, witness, progress::read);
             }
-            conclude(report);
+            conclude(report, store);
         }
         return ExitCodes.OK;
+    }
+
+    private LogRepair.Witness witness(StoppedStore store, ReadProgress progress) {
+        return new LogRepair.Witness() {
+            @Override
+            public void beforeFirstChange() {
+                store.leaveCluster();
+            }
+
+            @Override
+            public void beforeGivingUp(LostRange range) {
+                progress.clear();
+                report(range);
+            }
+        };
     }
 
     private static CommitLogSettings sizes(Disk disk, long segmentSizeBytes) {
@@ -79,13 +93,16 @@ final class RepairCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void conclude(RepairReport report) {
+    private void conclude(RepairReport report, StoppedStore store) {
         PrintWriter out = spec.commandLine().getOut();
         int ranges = report.lost().size();
-        out.println(
-                ranges == 0
-                        ? "there was nothing to give up; the broker can be started"
-                        : ranges + (ranges == 1 ? " range was" : " ranges were")
-                                + " given up; the broker can be started");
+        String done = ranges == 0
+                ? "there was nothing to give up"
+                : ranges + (ranges == 1 ? " range was" : " ranges were") + " given up";
+        String next = store.needsRecover()
+                ? "the broker has left its cluster, and starts again after: larchmq cluster recover --accept-loss --data "
+                        + data.directory()
+                : "the broker can be started";
+        out.println(done + "; " + next);
     }
 }

@@ -76,6 +76,16 @@ final class StoppedStore implements AutoCloseable {
         return Directory.isMember(disk);
     }
 
+    /** Keeps a cluster's broker from starting until {@code cluster recover} has run; does nothing for one that stands alone. */
+    void leaveCluster() {
+        if (isMember()) Directory.leaveCluster(disk);
+    }
+
+    /** Whether the broker refuses to start until {@code cluster recover} has run. */
+    boolean needsRecover() {
+        return isMember() && Directory.needsRecover(disk);
+    }
+
     /** Shows how far the reading of the whole log has got. */
     ReadProgress progress() {
         try (Stream<Path> segments = Files.list(directory.resolve(DataDirectory.COMMIT_LOG))) {

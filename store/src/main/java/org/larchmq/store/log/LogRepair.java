@@ -17,6 +17,15 @@ import org.larchmq.store.log.RepairReport.LostRange;
 public final class LogRepair {
     private LogRepair() {}
 
+    /** Is told what a repair is about to do. When it throws, the repair ends before that step. */
+    public interface Witness {
+        /** Is told of each range, so that no loss goes unreported; may be told again after a repair that was cut short. */
+        void beforeGivingUp(LostRange range);
+
+        /** Is called once, unless the log needs no repair. A header may be changed although no range is given up. */
+        default void beforeFirstChange() {}
+    }
+
     /** Repairs a log without pauses; see the overload with a {@link ReadPace}. */
     public static RepairReport repair(
             Disk disk,
@@ -24,29 +33,25 @@ public final class LogRepair {
             CommitLogSettings settings,
             long knownFlushedOffset,
             Consumer<LostRange> beforeGivingUp) {
-        return repair(disk, directory, settings, LogNeeds.flushedTo(knownFlushedOffset), beforeGivingUp, ReadPace.NONE);
+        LogNeeds needs = LogNeeds.flushedTo(knownFlushedOffset);
+        return repair(disk, directory, settings, needs, beforeGivingUp::accept, ReadPace.NONE);
     }
 
     /**
      * Repairs a log; durable on return.
      *
-     * @param beforeGivingUp is told of each range before it is given up, so that no loss goes unreported; may be
-     *                       told again after a repair that was cut short
-     * @param pace           is called after each read, and may show how far the work has got
+     * @param pace is called after each read, and may show how far the work has got
      */
     public static RepairReport repair(
-            Disk disk,
-            String directory,
-            CommitLogSettings settings,
-            LogNeeds needs,
-            Consumer<LostRange> beforeGivingUp,
-            ReadPace pace) {
+            Disk disk, String directory, CommitLogSettings settings, LogNeeds needs, Witness witness, ReadPace pace) {
+        Consumer<LostRange> beforeGivingUp = witness::beforeGivingUp;
         EntryChecksum checksum = EntryChecksum.crc32c();
         var lost = new ArrayList<LostRange>();
         try (var files = new SegmentFiles(disk, directory, settings.segmentSizeBytes(), Randomness.secure())) {
             UnreadableBlocks unreadable = files.loadPastReadErrors();
             var ranges = new DamageScan(files, new LogScanner(checksum, pace), disk.describe(directory))
                     .run(disk, directory, needs);
+            if (!unreadable.all().isEmpty() || !ranges.damages().isEmpty()) witness.beforeFirstChange();
             for (UnreadableBlocks.Block block : unreadable.all()) {
                 overwrite(block, files, ranges.damages(), beforeGivingUp.andThen(lost::add));
             }
