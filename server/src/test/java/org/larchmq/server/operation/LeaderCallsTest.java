@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -19,8 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.RuleStore;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.config.Configuration;
+import org.larchmq.server.monitor.Node;
 import org.larchmq.server.process.AdminClient;
 
 /** Calls that a follower passes on to its leader. */
@@ -62,10 +66,7 @@ class LeaderCallsTest {
     @Test
     void anOldPasswordOpensNothingThroughAFollowerThatIsBehind() throws Exception {
         leader.call("user set", "user", "boss", "password", "leaked", "roles", List.of("admin"));
-        Access access =
-                follower.administration.node().settings().authenticator().access();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> access.rules().findUser("boss").isPresent());
+        Access access = awaitOnFollower("boss");
         AdminClient thief = follower.client("").logIn("boss", "leaked");
         thief.call("role add", Map.of("role", "before"));
 
@@ -74,6 +75,50 @@ class LeaderCallsTest {
         assertThatThrownBy(() -> thief.call("user set", Map.of("user", "eve", "roles", List.of("admin"))))
                 .hasMessageContaining("log in again");
         assertThat(leader.items("user list")).extracting("user").containsExactly("boss");
+    }
+
+    @Test
+    void aFollowerThatIsBehindServesOnlyUsersWhomItsLeaderKnowsAlike() throws Exception {
+        List<String> users = List.of("removed", "demoted", "renewed", "unchanged");
+        for (String user : users) leader.call("user set", "user", user, "password", "old", "roles", List.of("admin"));
+        Access access = awaitOnFollower("unchanged");
+        access.keepIn(new Behind(access.rules()));
+        leader.call("user remove", "user", "removed");
+        leader.call("user set", "user", "demoted", "roles", List.of("viewer"));
+        leader.call("user set", "user", "renewed", "password", "new");
+
+        for (String user : users.subList(0, 3)) {
+            AdminClient outdated = follower.client("").logIn(user, "old");
+            for (String operation : List.of("audit", "settings", "reload", "console")) {
+                assertThatThrownBy(() -> outdated.call(operation, Map.of()), "%s by %s", operation, user)
+                        .hasMessageContaining("has not caught up");
+            }
+        }
+        follower.client("").logIn("unchanged", "old").call("audit", Map.of());
+        follower.call("audit");
+    }
+
+    /** The users of a cluster are read from the broker's own log before its start has ended. */
+    @Test
+    void aMemberThatIsStillStartingServesOnlyTheOwnerOfItsData() throws Exception {
+        leader.call("user set", "user", "boss", "roles", List.of("admin"));
+        awaitOnFollower("boss");
+        Node starting = new Node(follower.administration.node().settings());
+        Configuration configuration = Configuration.load(Optional.empty(), Map.of(), List.of());
+        Gateway gateway = new Gateway(Services.of(starting, configuration, () -> configuration, ""));
+        Operation users = Operations.named("user list");
+
+        assertThatThrownBy(() -> gateway.call(users, new Caller("boss", "", "http", false), "", Map.of()))
+                .hasMessageContaining("may be out of date");
+        gateway.call(users, new Caller(Caller.OWNER, "", "http", false), "", Map.of());
+    }
+
+    private Access awaitOnFollower(String user) {
+        Access access =
+                follower.administration.node().settings().authenticator().access();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> access.rules().findUser(user).isPresent());
+        return access;
     }
 
     private record Behind(AccessRules rules) implements RuleStore {
