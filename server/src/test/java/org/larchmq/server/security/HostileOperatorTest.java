@@ -70,6 +70,20 @@ class HostileOperatorTest {
     }
 
     @Test
+    void aPermissionOnADestinationIsNoWayToFillTheAuditFile() throws Exception {
+        AdminClient otto = broker.addUser("otto", "operator");
+        Map<String, Object> dryRun = Map.of("queue", "loot", "dryRun", true);
+        for (int i = 0; i < 60; i++) {
+            eve.call("message delete", dryRun);
+            otto.call("message delete", dryRun);
+        }
+        // 20 lines and a sum, and twice that if a minute has ended meanwhile
+        assertThat(broker.items("audit", "search", "message.delete", "limit", 500))
+                .satisfies(lines -> assertThat(lines).filteredOn("user", "eve").hasSizeBetween(20, 42))
+                .satisfies(lines -> assertThat(lines).filteredOn("user", "otto").hasSize(60));
+    }
+
+    @Test
     void requestsThatOneUserLeavesUnfinishedKeepNobodyElseOut() throws Exception {
         List<Socket> unfinished = new ArrayList<>();
         String head = "POST /api/v1/reload HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + eve.token()
