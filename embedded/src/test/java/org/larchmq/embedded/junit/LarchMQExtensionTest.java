@@ -93,6 +93,11 @@ class LarchMQExtensionTest {
         assertThatThrownBy(() -> seenContexts.get(0).createProducer()).isInstanceOf(JMSRuntimeException.class);
     }
 
+    @Test
+    void anInheritedFieldNeverGivesTheBrokerOfAnotherClass() {
+        run(LongerHeir.class);
+    }
+
     private static final List<EmbeddedLarchMQ> seenBrokers = new ArrayList<>();
     private static final List<JMSContext> seenContexts = new ArrayList<>();
 
@@ -151,6 +156,27 @@ class LarchMQExtensionTest {
         void a(EmbeddedLarchMQ broker) {
             seenBrokers.add(fromConstructor);
             seenBrokers.add(broker);
+        }
+    }
+
+    abstract static class Base {
+        @RegisterExtension
+        static final LarchMQExtension LARCH = new LarchMQExtension();
+    }
+
+    /** Another class begins and ends during its test, as when classes run in parallel. */
+    static class LongerHeir extends Base {
+        @Test
+        void a(EmbeddedLarchMQ own) {
+            run(ShorterHeir.class);
+            assertThat(LARCH.broker()).isSameAs(own);
+        }
+    }
+
+    static class ShorterHeir extends Base {
+        @Test
+        void a() {
+            assertThatThrownBy(LARCH::broker).hasMessageContaining("as a parameter");
         }
     }
 
