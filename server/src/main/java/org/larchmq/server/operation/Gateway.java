@@ -35,7 +35,6 @@ public final class Gateway {
     public Object call(Operation operation, Caller caller, String token, Map<String, Object> arguments) {
         Call call = new Call(operation, caller, token, arguments, services);
         boolean isFollower = services.node().phase() == Node.Phase.FOLLOWING;
-        if (isFollower) services.logins().lease().check(caller);
         return call(call, isFollower && !call.isLocal());
     }
 
@@ -67,6 +66,8 @@ public final class Gateway {
         Operation operation = call.operation();
         boolean isAudited = operation.effect() != Operation.Effect.READS;
         try {
+            if (call.services().mayHaveOutdatedUsers())
+                call.services().logins().lease().check(call.caller());
             if (!call.hasRole(operation.role())) {
                 refuseTemporaries(call);
                 refuseWhatLimitsMiss(call);

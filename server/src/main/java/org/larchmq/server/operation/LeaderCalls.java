@@ -26,9 +26,12 @@ public final class LeaderCalls {
                 Json.of("operation", call.operation().name(), "caller", call.caller(), "arguments", call.arguments());
         if (!call.caller().user().equals(Caller.OWNER))
             fields.put("login", call.services().logins().fingerprint(call.caller(), call.token()));
+        return send(call.services().node(), fields, patience);
+    }
+
+    static Optional<Object> send(Node node, Map<String, Object> fields, Duration patience) {
         byte[] request = Json.text(fields).getBytes(UTF_8);
-        byte[] answer =
-                Node.await(call.services().node().inspection().orElseThrow().callLeader(request), patience);
+        byte[] answer = Node.await(node.inspection().orElseThrow().callLeader(request), patience);
         if (answer.length == 0) return Optional.empty();
         Map<String, Object> reply = Json.readObject(answer);
         if (reply.containsKey("problem")) throw AdminException.read(Json.object(reply.get("problem")));
@@ -39,20 +42,9 @@ public final class LeaderCalls {
     public static byte[] answer(Services services, byte[] request) {
         try {
             Map<String, Object> call = Json.readObject(request);
-            Map<String, Object> from = Json.object(call.get("caller"));
-            Caller caller = new Caller(
-                    (String) from.get("user"),
-                    (String) from.get("address"),
-                    from.get("via") + " through a follower",
-                    false);
-            if (!caller.user().equals(Caller.OWNER))
-                services.logins().checkFingerprint(caller, String.valueOf(call.get("login")));
-            Operation operation = Operations.named((String) call.get("operation"));
-            Call relayed = new Call(operation, caller, "", Json.object(call.get("arguments")), services);
-            if (relayed.isLocal())
-                throw AdminError.BAD_REQUEST.because(
-                        "'" + operation.name() + "' concerns one broker", "ask that broker itself");
-            Object result = new Gateway(services).call(relayed, false);
+            Object result = call.get(LeaderUsers.QUESTION) instanceof String user
+                    ? LeaderUsers.answer(services.node(), user)
+                    : run(services, call);
             byte[] answer = Json.text(Map.of("result", result)).getBytes(UTF_8);
             if (answer.length <= Relay.MOST_BYTES) return answer;
             throw AdminError.TOO_LARGE.because(
@@ -60,5 +52,22 @@ public final class LeaderCalls {
         } catch (RuntimeException e) {
             return Json.text(Map.of("problem", AdminException.of(e).problem())).getBytes(UTF_8);
         }
+    }
+
+    private static Object run(Services services, Map<String, Object> call) {
+        Map<String, Object> from = Json.object(call.get("caller"));
+        Caller caller = new Caller(
+                (String) from.get("user"),
+                (String) from.get("address"),
+                from.get("via") + " through a follower",
+                false);
+        if (!caller.user().equals(Caller.OWNER))
+            services.logins().checkFingerprint(caller, String.valueOf(call.get("login")));
+        Operation operation = Operations.named((String) call.get("operation"));
+        Call relayed = new Call(operation, caller, "", Json.object(call.get("arguments")), services);
+        if (relayed.isLocal())
+            throw AdminError.BAD_REQUEST.because(
+                    "'" + operation.name() + "' concerns one broker", "ask that broker itself");
+        return new Gateway(services).call(relayed, false);
     }
 }

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
@@ -62,14 +61,14 @@ public final class Logins {
     private record Grantee(Login login, long endNanos, boolean isTicket) {}
 
     /** @param ownerSecret the token of whoever can read the data directory */
-    Logins(Authenticator authenticator, String ownerSecret, BooleanSupplier hasLeader, LongSupplier nanoTime) {
-        this.lease = new RulesLease(hasLeader, nanoTime);
+    Logins(Authenticator authenticator, String ownerSecret, RulesLease lease, LongSupplier nanoTime) {
+        this.lease = lease;
         this.authenticator = authenticator;
         this.ownerSecret = ownerSecret.getBytes(UTF_8);
         this.nanoTime = nanoTime;
     }
 
-    /** Returns what says for how long the users behind the tokens are trusted without a leader. */
+    /** Returns what decides whether a member of a cluster trusts the users behind the tokens. */
     public RulesLease lease() {
         return lease;
     }

@@ -1,43 +1,70 @@
 package org.larchmq.server.operation;
 
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.server.monitor.AdminError;
 
 /**
- * Bounds how long a broker without a leader goes by the users and roles that it knows: the rest of its cluster may have removed
- * some meanwhile. Any thread.
+ * Decides whether a member of a cluster may go by the users and roles that it knows: the rest of its cluster may have removed
+ * some meanwhile. A leader that answers decides. Without an answer the users are trusted for a while after they were last the
+ * same as the leader's. Any thread.
  */
 public final class RulesLease {
     static final Duration LIFE = Duration.ofMinutes(5);
 
-    private final BooleanSupplier hasLeader;
+    private static final String REMEDY = "ask another broker, or run the command on this broker's machine with --data";
+
+    private final Function<String, Agreement> askLeader;
     private final LongSupplier nanoTime;
     private volatile long endNanos;
 
-    /** Begins as run out, since nobody knows for how long a broker that starts was away. */
-    RulesLease(BooleanSupplier hasLeader, LongSupplier nanoTime) {
-        this.hasLeader = hasLeader;
+    /** How far a broker and its leader agree on users, their passwords and their console roles. */
+    enum Agreement {
+        ON_ALL_USERS,
+        ON_THIS_USER,
+        NONE,
+        /** No leader has answered. */
+        UNKNOWN
+    }
+
+    /**
+     * Begins as run out, since nobody knows for how long a broker that starts was away.
+     *
+     * @param askLeader takes the name of a user
+     */
+    RulesLease(Function<String, Agreement> askLeader, LongSupplier nanoTime) {
+        this.askLeader = askLeader;
         this.nanoTime = nanoTime;
         this.endNanos = nanoTime.getAsLong();
     }
 
-    /** Renews the lease if this broker leads or follows a leader. To be called every few seconds. */
+    /** Renews the lease if this broker leads, or has the same users as its leader. To be called every few seconds. */
     public void renew() {
-        long now = nanoTime.getAsLong();
-        if (hasLeader.getAsBoolean()) endNanos = now + LIFE.toNanos();
+        compare(Caller.OWNER);
     }
 
-    /** @throws org.larchmq.server.monitor.AdminException NOT_LEADER when it has run out, unless the caller owns the data */
+    private Agreement compare(String user) {
+        long now = nanoTime.getAsLong();
+        Agreement agreement = askLeader.apply(user);
+        if (agreement == Agreement.ON_ALL_USERS) endNanos = now + LIFE.toNanos();
+        return agreement;
+    }
+
+    /** @throws org.larchmq.server.monitor.AdminException NOT_LEADER unless the caller is trusted or owns the data */
     void check(Caller caller) {
         if (caller.user().equals(Caller.OWNER)) return;
-        renew();
-        if (nanoTime.getAsLong() - endNanos < 0) return;
+        Agreement agreement = compare(caller.user());
+        if (agreement == Agreement.NONE) {
+            throw AdminError.NOT_LEADER.because(
+                    "this broker has not caught up with a change of " + caller.who() + " on its leader",
+                    "try again in a moment, " + REMEDY);
+        }
+        if (agreement != Agreement.UNKNOWN || nanoTime.getAsLong() - endNanos < 0) return;
         throw AdminError.NOT_LEADER.because(
-                "this broker has had no leader for " + LIFE.toMinutes()
-                        + " minutes or since its start, so its users and roles may be out of date",
-                "ask another broker, or run the command on this broker's machine with --data");
+                "no leader has confirmed this broker's users and roles for " + LIFE.toMinutes()
+                        + " minutes or since its start, so they may be out of date",
+                REMEDY);
     }
 }

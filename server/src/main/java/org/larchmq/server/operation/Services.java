@@ -4,10 +4,10 @@ import java.util.function.Supplier;
 import org.larchmq.broker.access.Access;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.job.Jobs;
-import org.larchmq.server.monitor.Check;
 import org.larchmq.server.monitor.History;
 import org.larchmq.server.monitor.Monitor;
 import org.larchmq.server.monitor.Node;
+import org.larchmq.server.security.Security;
 
 /** What operations work with. */
 public record Services(Node node, Monitor monitor, History history, Jobs jobs, Logins logins, LiveSettings settings) {
@@ -23,9 +23,16 @@ public record Services(Node node, Monitor monitor, History history, Jobs jobs, L
                 new Logins(
                         node.settings().authenticator(),
                         ownerSecret,
-                        () -> monitor.ready().status() == Check.Status.OK,
+                        new RulesLease(user -> LeaderUsers.compare(node, user), System::nanoTime),
                         System::nanoTime),
                 new LiveSettings(configuration, reread, node.settings(), monitor));
+    }
+
+    /** Whether this broker is a member of a cluster and does not lead it, be it while it starts, follows or stops. */
+    boolean mayHaveOutdatedUsers() {
+        return node.settings().authenticator() instanceof Security security
+                && security.isInCluster()
+                && node.phase() != Node.Phase.SERVING;
     }
 
     Access access() {

@@ -144,6 +144,11 @@ public final class Security implements Authenticator, Access, AutoCloseable {
 
     // ---- rules
 
+    /** Whether the rules come from the log of a cluster. */
+    public boolean isInCluster() {
+        return store != file;
+    }
+
     @Override
     public Access access() {
         return this;

@@ -19,7 +19,7 @@ class LoginsTest {
     private final Logins logins = new Logins(
             (user, password) -> CompletableFuture.completedFuture(user.isEmpty() || password.equals("right")),
             "",
-            () -> true,
+            new RulesLease(user -> RulesLease.Agreement.ON_ALL_USERS, nanos::get),
             nanos::get);
 
     private String logIn(Caller from, Object... request) {

@@ -39,6 +39,7 @@ class ClusterAdministrationTest {
             eventually(() -> follower.call(
                     "user set", Map.of("user", "ann", "password", password, "roles", List.of("operator"))));
             eventually(() -> follower.logIn("ann", password).call("destination pause", orders));
+            eventually(() -> follower.logIn("ann", password).call("settings", Map.of())); // compares the users
             eventually(() -> assertThat(follower.call("overview", Map.of()).get("summary"))
                     .asString()
                     .contains("3 of 3 brokers"));
