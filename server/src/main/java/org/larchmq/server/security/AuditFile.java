@@ -25,6 +25,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
@@ -57,7 +58,7 @@ public final class AuditFile implements Audit, AutoCloseable {
 
     // guarded by this
     private final AuditRate rate = new AuditRate();
-    private final RepeatedCalls repeated = new RepeatedCalls();
+    private final RepeatedCalls repeated;
     private final List<Timed> waiting = new ArrayList<>();
     private final long[] logins = new long[AuditEvent.Result.values().length];
     private long omitted;
@@ -66,6 +67,12 @@ public final class AuditFile implements Audit, AutoCloseable {
 
     /** Touches no file before the first event. @param totalBytes the size of all files together */
     public AuditFile(Path file, long totalBytes, LongSupplier clockMillis) {
+        this(file, totalBytes, clockMillis, user -> true);
+    }
+
+    /** @param isOperator says by the name of a user whether each of that user's changes gets a line; it must not block */
+    AuditFile(Path file, long totalBytes, LongSupplier clockMillis, Predicate<String> isOperator) {
+        this.repeated = new RepeatedCalls(isOperator);
         this.file = file;
         this.fileBytes = totalBytes / FILES;
         this.clockMillis = clockMillis;

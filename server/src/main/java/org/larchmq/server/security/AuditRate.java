@@ -27,10 +27,14 @@ final class AuditRate {
     private int refusals;
     private int others;
 
+    static boolean isRoutine(AuditEvent event) {
+        return ROUTINE.contains(event.action());
+    }
+
     /** Counts an event, and returns whether it is to be written. */
     boolean admits(AuditEvent event, long nowMillis) {
         boolean isRefusal = event.result() != AuditEvent.Result.OK;
-        if (!isRefusal && !ROUTINE.contains(event.action())) return true;
+        if (!isRefusal && !isRoutine(event)) return true;
         if (nowMillis / WINDOW_MILLIS != window) {
             window = nowMillis / WINDOW_MILLIS;
             bySource.clear();

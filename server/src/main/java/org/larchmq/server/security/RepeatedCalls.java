@@ -5,11 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.larchmq.broker.access.AuditEvent;
 
 /**
- * Bounds the lines that one user's looks at messages and single sends take in the audit file, from however many addresses. The
- * first of a period get a line each; the others are counted by action and target, for one line at its end. Not thread-safe.
+ * Bounds the lines that one user's looks at messages and single sends take in the audit file, from however many addresses, and
+ * all operations of a user who is no operator. The first of a period get a line each; the others are counted by action and
+ * target, for one line at its end. Not thread-safe.
  */
 final class RepeatedCalls {
     private static final int SINGLE_LINES = 20;
@@ -18,6 +20,7 @@ final class RepeatedCalls {
     private static final Set<String> ACTIONS = Set.of(
             "browse", "message.browse", "message.show", "message.body", "message.dead", "message.send", "keys.list");
 
+    private final Predicate<String> isOperator;
     private final Map<String, Share> ofUser = new LinkedHashMap<>();
 
     private static final class Share {
@@ -27,9 +30,14 @@ final class RepeatedCalls {
         int lines;
     }
 
+    /** @param isOperator takes the name of a user */
+    RepeatedCalls(Predicate<String> isOperator) {
+        this.isOperator = isOperator;
+    }
+
     /** Returns whether the event was added to a sum, and so needs no line of its own. */
     boolean absorbs(AuditEvent event) {
-        if (event.result() != AuditEvent.Result.OK || !ACTIONS.contains(event.action())) return false;
+        if (event.result() != AuditEvent.Result.OK || !isBounded(event)) return false;
         Share share = ofUser.computeIfAbsent(event.caller().user(), user -> new Share());
         if (share.lines < SINGLE_LINES) {
             share.lines++;
@@ -48,6 +56,11 @@ final class RepeatedCalls {
                         AuditEvent.Result.OK,
                         "further calls within the last minute; the address is that of the last one"));
         return true;
+    }
+
+    private boolean isBounded(AuditEvent event) {
+        if (ACTIONS.contains(event.action())) return true;
+        return !AuditRate.isRoutine(event) && !isOperator.test(event.caller().user());
     }
 
     /** Begins the next period, and returns the sums of the one that ends. */

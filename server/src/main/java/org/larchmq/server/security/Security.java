@@ -13,6 +13,7 @@ import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.access.RuleStore;
 import org.larchmq.broker.access.SendingSessions;
@@ -52,8 +53,12 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         store = isInCluster ? null : file;
         decoyKey = isInCluster ? null : new DecoyKey(settings.usersFile());
         storeDecoyKey();
-        audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis);
+        audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis, this::isOperator);
         watch.scheduleWithFixedDelay(this::refresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean isOperator(String user) {
+        return rules().consoleRole(user).includes(ConsoleRole.OPERATOR);
     }
 
     /** Takes up a change of the file. */
