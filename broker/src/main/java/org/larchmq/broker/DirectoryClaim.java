@@ -1,0 +1,50 @@
+package org.larchmq.broker;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a second broker of this JVM away from the lock file of a data directory. A POSIX system drops the lock of a process when
+ * that process closes any descriptor of the file, so a refused broker would open the directory to other processes.
+ *
+ * <p>The claim is a lock on the directory itself. Only its entry in the JVM's table of locks matters, which all class loaders
+ * share. One thread at a time.
+ */
+final class DirectoryClaim implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryClaim.class);
+
+    private FileChannel channel; // null while nothing is claimed
+
+    /** @throws StoreException ALREADY_LOCKED when another broker of this JVM has the directory */
+    void take(Path directory) {
+        try {
+            channel = FileChannel.open(directory, StandardOpenOption.READ);
+            channel.tryLock(0, Long.MAX_VALUE, true);
+        } catch (OverlappingFileLockException e) {
+            throw new StoreException(
+                    StoreError.ALREADY_LOCKED,
+                    directory.toString(),
+                    StoreException.NO_OFFSET,
+                    "held by process " + ProcessHandle.current().pid() + ", which is this one",
+                    null);
+        } catch (IOException e) {
+            LOG.debug("This system cannot lock the directory {}, so only its lock file counts", directory, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (channel != null) channel.close();
+        } catch (IOException e) {
+            LOG.debug("The claim of a data directory did not end cleanly", e);
+        }
+    }
+}
