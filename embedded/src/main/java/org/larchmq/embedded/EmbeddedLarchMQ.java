@@ -27,10 +27,12 @@ import org.larchmq.jms.LarchConnectionFactory;
  * Safe to use from any thread.
  */
 public final class EmbeddedLarchMQ implements AutoCloseable {
-    private final Broker broker;
+    private final int port;
+    private volatile Broker broker; // null when it is closed, since a static field may keep this object for ever
 
     private EmbeddedLarchMQ(Broker broker) {
         this.broker = broker;
+        this.port = broker.port();
     }
 
     /** Started on a free port, with nothing in it. @throws IllegalStateException when it could not start */
@@ -63,13 +65,21 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
     }
 
     public int port() {
-        return broker.port();
+        return port;
     }
 
-    /** Stops in order. A second call does nothing. */
+    /** Stops cleanly, also on a thread that was interrupted before; that thread stays interrupted. A second call does nothing. */
     @Override
     public void close() {
-        broker.close();
+        Broker running = broker;
+        if (running == null) return;
+        boolean wasInterrupted = Thread.interrupted(); // the interrupt would close the files that the stop writes
+        try {
+            running.close();
+            broker = null;
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt();
+        }
     }
 
     /** What a broker is to be like. Not thread-safe; may be started from more than once. */
