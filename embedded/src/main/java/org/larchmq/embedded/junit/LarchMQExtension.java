@@ -2,7 +2,10 @@ package org.larchmq.embedded.junit;
 
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -36,7 +39,8 @@ import org.larchmq.jms.LarchConnectionFactory;
  */
 public final class LarchMQExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
     private final EmbeddedLarchMQ.Builder builder;
-    private volatile EmbeddedLarchMQ broker;
+    /** Several when classes that inherit one static field run in parallel. */
+    private final Set<EmbeddedLarchMQ> running = ConcurrentHashMap.newKeySet();
 
     /** With a broker in memory. */
     public LarchMQExtension() {
@@ -48,11 +52,19 @@ public final class LarchMQExtension implements BeforeAllCallback, BeforeEachCall
         this.builder = Objects.requireNonNull(builder, "builder");
     }
 
-    /** The broker of the class, or test, that is running. @throws IllegalStateException before that */
+    /**
+     * The broker of the class, or test, that is running.
+     *
+     * @throws IllegalStateException when none is running, or several that share this extension
+     */
     public EmbeddedLarchMQ broker() {
-        EmbeddedLarchMQ current = broker;
-        if (current == null) throw new IllegalStateException("the test class has not begun, so there is no broker yet");
-        return current;
+        List<EmbeddedLarchMQ> all = List.copyOf(running);
+        if (all.size() == 1) return all.get(0);
+        throw new IllegalStateException(
+                all.isEmpty()
+                        ? "the test class has not begun or has ended, so there is no broker"
+                        : all.size() + " test classes share this extension and run at the same time, each with its own"
+                                + " broker; take the EmbeddedLarchMQ or the ConnectionFactory as a parameter");
     }
 
     /** For new connections to the broker. */
@@ -99,8 +111,14 @@ public final class LarchMQExtension implements BeforeAllCallback, BeforeEachCall
     /** The one of the nearest enclosing class, or a new one that ends with the given context. */
     private EmbeddedLarchMQ brokerOf(ExtensionContext context) {
         return store(context)
-                .getOrComputeIfAbsent(this, key -> new Running(builder.start()), Running.class)
-                .use(this);
+                .getOrComputeIfAbsent(this, key -> start(), Running.class)
+                .started();
+    }
+
+    private Running start() {
+        EmbeddedLarchMQ started = builder.start();
+        running.add(started);
+        return new Running(started, running);
     }
 
     private Store store(ExtensionContext context) {
@@ -110,14 +128,11 @@ public final class LarchMQExtension implements BeforeAllCallback, BeforeEachCall
     // older versions of JUnit 5 close nothing but a CloseableResource, newer ones want an AutoCloseable
 
     @SuppressWarnings("deprecation")
-    private record Running(EmbeddedLarchMQ started) implements Store.CloseableResource, AutoCloseable {
-        EmbeddedLarchMQ use(LarchMQExtension extension) {
-            extension.broker = started;
-            return started;
-        }
-
+    private record Running(EmbeddedLarchMQ started, Set<EmbeddedLarchMQ> all)
+            implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
+            all.remove(started);
             started.close();
         }
     }
