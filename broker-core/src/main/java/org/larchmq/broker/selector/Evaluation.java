@@ -19,7 +19,7 @@ final class Evaluation {
     /** What an evaluation costs at least, in the same unit. */
     private static final int LEAST_WORK = 64;
 
-    private static final ThreadLocal<Evaluation> OF_THIS_THREAD = ThreadLocal.withInitial(Evaluation::new);
+    private static final ThreadLocal<Evaluation> OF_THIS_THREAD = new ThreadLocal<>();
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final int ABSENT = -1;
     private static final ByteBuffer PERSISTENT = ascii("PERSISTENT");
@@ -35,7 +35,11 @@ final class Evaluation {
     private long workSoFar;
 
     static Evaluation ofThisThread() {
-        return OF_THIS_THREAD.get();
+        Evaluation own = OF_THIS_THREAD.get();
+        if (own != null) return own;
+        own = new Evaluation();
+        OF_THIS_THREAD.set(own);
+        return own;
     }
 
     /** @param names the properties that will be asked for, as {@link SortedStrings} */
@@ -60,9 +64,10 @@ final class Evaluation {
         return registers[index];
     }
 
-    /** What all evaluations of this thread have cost. */
-    long workSoFar() {
-        return workSoFar;
+    /** What all evaluations of this thread have cost. Leaves nothing in the thread, which may be an application's. */
+    static long workSoFar() {
+        Evaluation own = OF_THIS_THREAD.get();
+        return own == null ? 0 : own.workSoFar;
     }
 
     /** Counts work that grows with the message; false when there is none left. */

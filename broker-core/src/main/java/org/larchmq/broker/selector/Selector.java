@@ -78,7 +78,7 @@ public final class Selector {
 
     /** What all evaluations on this thread have cost so far: about a nanosecond or two for each. */
     public static long workSoFar() {
-        return Evaluation.ofThisThread().workSoFar();
+        return Evaluation.workSoFar();
     }
 
     /**
