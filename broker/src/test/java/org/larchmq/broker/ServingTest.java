@@ -10,12 +10,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.protocol.larch.Serving;
 import org.larchmq.wire.BrokerAddress;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.PingFrames;
 import org.larchmq.wire.Protocol;
 import org.larchmq.wire.RedirectFrame;
 
@@ -124,22 +126,29 @@ class ServingTest {
         }
     }
 
-    /** A client leaves a leader that is silent for three seconds, and its PING waits behind the parts that it has sent. */
+    /** The client's PING waits behind the parts that it has sent, also when each of them arrives in one piece. */
     @Test
-    void aLeaderAnswersEachPartOfALargeMessage() throws Exception {
+    void aClientHearsFromItsLeaderWhenAPartOfALargeMessageIsTaken() throws Exception {
         broker.endpoint().serve(here(4));
         try (RawClient client = RawClient.loggedIn(broker.port())) {
-            byte[] part = new byte[Protocol.SMALLEST_PART_BYTES];
-            for (int i = 0; i < 2; i++) {
-                int bodyAt = i * part.length;
-                client.send(out -> {
-                    int mark = FrameType.PART.begin(out);
-                    out.putInt(bodyAt).putInt(part.length).putBytes(part);
-                    FrameType.end(out, mark);
-                });
-                assertThat(client.read(FrameType.SEND_WINDOW).body().getInt())
-                        .isEqualTo(client.welcome().sendWindowBytes());
-            }
+            client.send(ServingTest::firstPart);
+            assertThat(client.read().type()).isEqualTo(FrameType.CLUSTER);
         }
+    }
+
+    @Test
+    void aBrokerThatStandsAloneDoesNotAnswerParts() throws Exception {
+        try (RawClient client = RawClient.loggedIn(broker.port())) {
+            client.send(ServingTest::firstPart);
+            client.send(out -> PingFrames.encodePing(1, out));
+            assertThat(client.read().type()).isEqualTo(FrameType.PONG);
+        }
+    }
+
+    private static void firstPart(ByteWriter out) {
+        byte[] part = new byte[Protocol.SMALLEST_PART_BYTES];
+        int mark = FrameType.PART.begin(out);
+        out.putInt(0).putInt(part.length).putBytes(part);
+        FrameType.end(out, mark);
     }
 }
