@@ -90,6 +90,7 @@ final class ConnectionInput {
             connection.fatal(ErrorCode.PROTOCOL, "a client has to wait for WELCOME before it sends on");
         } else if (endpoint.memory().keep(bytes)) {
             keptBytes = bytes;
+            shardSide.showLife();
         } else {
             connection.fatal(
                     ErrorCode.LIMIT_REACHED, "too many clients have sent a large frame in part only; try again later");

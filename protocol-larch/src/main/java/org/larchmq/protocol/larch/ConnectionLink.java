@@ -307,13 +307,8 @@ final class ConnectionLink implements SessionOutput {
     public void sendWindow(int bytes) {
         if (bytes == sendWindowBytes) return;
         sendWindowBytes = bytes;
-        repeatSendWindow(bytes);
-    }
-
-    /** Says the current window again, as a sign of life. @param usualBytes the window of a link that has not said one */
-    void repeatSendWindow(int usualBytes) {
         int mark = begin(FrameType.SEND_WINDOW);
-        out.putInt(sendWindowBytes < 0 ? usualBytes : sendWindowBytes);
+        out.putInt(bytes);
         out.endFrame(mark);
     }
 

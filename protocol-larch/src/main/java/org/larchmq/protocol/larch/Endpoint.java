@@ -107,7 +107,6 @@ public final class Endpoint implements AutoCloseable {
             tasks.executeEvery(this::closeSilent, every);
         }
         tasks.executeEvery(this::closeStuck, 1000);
-        tasks.executeEvery(this::showLife, 1000);
         for (Listener listener : listeners) listener.accept(() -> new ConnectionHandler(this), this::shardFailed);
     }
 
@@ -165,14 +164,6 @@ public final class Endpoint implements AutoCloseable {
         reception.refuseLate(now);
         for (ConnectionHandler connection : connections) {
             connection.run(() -> connection.shardSide().closeIfStuck(now, isDiskShort));
-        }
-    }
-
-    private void showLife() {
-        if (!(reception.serving() instanceof Serving.Here here)
-                || here.cluster().isAlone()) return;
-        for (ConnectionHandler connection : connections) {
-            connection.run(() -> connection.shardSide().showLife(here));
         }
     }
 

@@ -11,21 +11,12 @@ final class Patience {
     private static final long LONGEST_STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private volatile long partSinceNanos; // 0: nothing large has arrived in part
-    private volatile boolean hasPartGrown;
     private long lastTakenBytes;
     private long untakenSinceNanos;
 
     /** Part of a large frame has arrived, or more of it. */
     void partArrived(long nowNanos) {
         if (partSinceNanos == 0) partSinceNanos = nowNanos;
-        hasPartGrown = true;
-    }
-
-    /** Whether bytes of a large frame have arrived since the last call. */
-    boolean takePartGrown() {
-        if (!hasPartGrown) return false;
-        hasPartGrown = false;
-        return true;
     }
 
     /** No part of a large frame waits for its rest. */

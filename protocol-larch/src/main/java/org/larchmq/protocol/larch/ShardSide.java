@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardSide {
     private static final Logger LOG = LoggerFactory.getLogger(ShardSide.class);
+    /** The shortest time between two signs of life; a client leaves its leader after three seconds of silence. */
+    private static final long SHOW_LIFE_NANOS = 500_000_000;
 
     private final Endpoint endpoint;
     private final ConnectionHandler connection;
@@ -30,6 +32,7 @@ final class ShardSide {
     private BrokerDoor door;
     private volatile boolean broken;
     private long turnUntil;
+    private volatile long lifeShownNanos = System.nanoTime() - SHOW_LIFE_NANOS;
 
     ShardSide(Endpoint endpoint, ConnectionHandler connection, ClientIdClaim clientId, Patience patience) {
         this.endpoint = endpoint;
@@ -79,11 +82,19 @@ final class ShardSide {
     }
 
     /**
-     * Shows a client whose large frames are arriving that its leader lives. The client's PING waits behind them, on a slow
-     * line for longer than it bears a leader's silence. To be called once a second.
+     * Shows a client whose large frames are arriving, or are being taken, that its leader lives. The client's PING waits
+     * behind those frames, on a slow line for longer than it bears a leader's silence. Any thread.
      */
-    void showLife(Serving.Here here) {
-        if (patience.takePartGrown()) tell(here.clusterFor(connection.isEncrypted()));
+    void showLife() {
+        long now = System.nanoTime();
+        if (now - lifeShownNanos < SHOW_LIFE_NANOS) return;
+        lifeShownNanos = now;
+        endpoint.onShard(this::repeatCluster);
+    }
+
+    private void repeatCluster() {
+        if (endpoint.reception().serving() instanceof Serving.Here here
+                && !here.cluster().isAlone()) tell(here.clusterFor(connection.isEncrypted()));
     }
 
     /** Has the session end, if there is one. Any thread. */
@@ -128,17 +139,10 @@ final class ShardSide {
             int collectedBytes = link.collectedBytes();
             boolean isDone = endpoint.requests().handle(session, type, bytes, from, to, turn);
             link.handled(type, collectedBytes);
-            if (type == FrameType.PART) answerPart();
+            if (type == FrameType.PART) showLife();
             return isDone;
         }
         return true;
-    }
-
-    /** A client leaves a leader that is silent for a few seconds, and its PING waits behind the parts that it has sent. */
-    private void answerPart() {
-        boolean isInCluster = endpoint.reception().serving() instanceof Serving.Here here
-                && !here.cluster().isAlone();
-        if (isInCluster) link.repeatSendWindow(endpoint.settings().sendWindowBytes());
     }
 
     private void setClientId(ByteReader in) {
