@@ -214,6 +214,27 @@ class BrokerScenariosTest {
     }
 
     @Test
+    void aPlannedMoveWaitsForClientsThatMayStillHandMessagesOver() {
+        BrokerSimulation.quietly(() -> {
+            BrokerStory story = new BrokerStory();
+            story.sendAndWait(3, 10, false);
+            SimulatedMember first = story.leader.member;
+            SimulatedMember next = story.follower();
+            int epoch = story.leader.epoch;
+            first.hasLeaseHolders = true;
+            story.cluster.moveLeader(first, next.id);
+            story.cluster.run(2_000);
+            assertThat(next.quorum().epoch()).as("the epoch while a lease runs").isEqualTo(epoch);
+            first.hasLeaseHolders = false;
+            story.cluster.runUntil("the successor serves", 300, () -> story.cluster.serving() == next);
+            story.connect();
+            assertThat(story.cluster.endedCleanly(epoch)).isTrue();
+            story.requireAllThatWasConfirmed();
+            story.end();
+        });
+    }
+
+    @Test
     void aReplicaWhoseMachineStoppedElectsNobody() throws IOException {
         guards(BrokerMutant.FORGETS_THAT_THE_MACHINE_STOPPED, "lacks committed entries", "loseAPageCache");
     }

@@ -41,6 +41,8 @@ final class SimulatedMember implements Life.Listener, Front {
     long scrubsFromNanos;
     /** Runs when a planned move sends the clients away. */
     Runnable sendsClientsOn = () -> {};
+    /** Whether a client that was sent away may still hand over what it has prefetched. */
+    boolean hasLeaseHolders;
 
     private final BrokerCluster cluster;
     private BrokerSettings settings;
