@@ -80,6 +80,11 @@ final class ClusterFront implements Front {
     }
 
     @Override
+    public boolean hasLeaseHolders() {
+        return endpoint.hasLeaseHolders();
+    }
+
+    @Override
     public void opened(ShardState state) {
         host.opened(state);
     }

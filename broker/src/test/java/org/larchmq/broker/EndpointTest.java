@@ -362,7 +362,7 @@ class EndpointTest {
         }
     }
 
-    private static void holdOne(RawClient client, String queue) throws IOException {
+    static void holdOne(RawClient client, String queue) throws IOException {
         client.send(out -> new Frames.OpenDestination(1, DestinationKind.QUEUE, queue).encode(out));
         int handle =
                 (int) Frames.Reply.decode(client.read(FrameType.REPLY).body()).value();

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The orderly end of a leader's time: clients are sent on, what is in memory goes to the log, a majority has all of that,
- * and then another broker leads. On the shard's loop.
+ * no client can hand over prefetched messages any more, and then another broker leads. On the shard's loop.
  */
 final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
@@ -22,6 +22,7 @@ final class Departure {
     private final Life life;
     private final ReplicaId next;
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+    private Front clients;
     private boolean isKeeping;
     private boolean kept;
     private boolean isSuccessorGone;
@@ -46,6 +47,7 @@ final class Departure {
 
     /** @param to the broker of the next leader, if it is known */
     void begin(Front front, Standing standing, Card to) {
+        clients = front;
         if (next != null) LOG.info("The broker at {} is to lead now", to == null ? next : to.address());
         else if (life.quorum().voters().size() > 1) {
             LOG.warn("LMQ503 No other broker is in step, so that none can take over: clients wait until one leads."
@@ -116,7 +118,12 @@ final class Departure {
         else place.loop().executeLater(() -> awaitCopies(mark, advancedAtNanos), LOOK_MILLIS);
     }
 
+    /** The successor is elected at once, so this broker stays in office until the leases that it has given are over. */
     private void handOver() {
+        if (!life.isOver() && clients.hasLeaseHolders()) {
+            place.loop().executeLater(this::handOver, LOOK_MILLIS);
+            return;
+        }
         life.step(() -> {
             life.quorum().handOver(next, life.now()).ifPresent(this::refused);
             life.quorum().tick(life.now()); // a successor that has everything says nothing more

@@ -12,6 +12,12 @@ public interface Front extends Host {
     /** Another broker leads, or nobody. What an earlier shard had promised to its clients is the affair of the next leader. */
     void follow(Standing standing);
 
+    /**
+     * Whether a client that {@link #follow} has sent away may still hand over messages that it was sent ahead. That ends when the
+     * client closes its connection, and after a lease at the latest.
+     */
+    boolean hasLeaseHolders();
+
     /** This broker belongs to its cluster no more, and is to be stopped. @param why a sentence with its remedy */
     void removed(String why);
 

@@ -276,6 +276,11 @@ final class SimulatedMember implements Life.Listener, Front {
     }
 
     @Override
+    public boolean hasLeaseHolders() {
+        return hasLeaseHolders;
+    }
+
+    @Override
     public void failed(RuntimeException cause) {
         if (failure == null) failure = cause;
     }

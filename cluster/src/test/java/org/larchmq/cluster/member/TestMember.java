@@ -379,6 +379,11 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     @Override
+    public boolean hasLeaseHolders() {
+        return false;
+    }
+
+    @Override
     public void removed(String why) {
         removed.complete(why);
     }

@@ -270,32 +270,49 @@ final class ConnectionHandler extends LastHandler {
         if (code == ErrorCode.PROTOCOL || code == ErrorCode.AUTHENTICATION || code == ErrorCode.LIMIT_REACHED) {
             endpoint.refusals().report(context.channel().remoteAddress(), code, text);
         }
-        end(speaksHttp ? LastWords.http(text) : LastWords.frame(code, text));
+        end(speaksHttp ? LastWords.http(text) : LastWords.frame(code, text), 0);
     }
 
     /** This broker does not serve the client: says who does, or why nobody, and closes. Any thread. */
     void sendOn(Serving serving) {
+        sendOn(serving, 0);
+    }
+
+    /**
+     * Sends the client on as {@link #sendOn(Serving)} does, but leaves the closing to it for a time. Any thread.
+     *
+     * @param openMillis the rest of the client's lease; see {@link LeaseHolders}
+     */
+    void sendOn(Serving serving, long openMillis) {
         Serving to = serving.forClient(isEncrypted());
         Runnable step = () -> {
             cost.closedCleanly();
             if (identity == null) TlsGate.sentOn(context.pipeline());
             if (to instanceof Serving.Elsewhere other) {
-                end(LastWords.redirect(other));
+                end(LastWords.redirect(other), openMillis);
             } else {
-                fatal(ErrorCode.NOT_LEADER, to instanceof Serving.Nobody nobody ? nobody.why() : "come again");
+                String why = to instanceof Serving.Nobody nobody ? nobody.why() : "come again";
+                end(LastWords.frame(ErrorCode.NOT_LEADER, why), openMillis);
             }
         };
         tasks.runOnLoop(step); // before anything else of the client is read
     }
 
-    private void end(ByteWriter lastWords) {
+    /** @param openMillis how long the client has to close the connection itself; 0 closes it after the last words */
+    private void end(ByteWriter lastWords, long openMillis) {
         if (stage == Stage.CLOSED) return;
         stage = Stage.CLOSED;
         shardSide.endSessionSoon();
         clientId.end(); // after the session, whose subscriptions the next owner wants, and before the client is told
-        if (TlsGate.keepsWaiting(context.pipeline())) context.close();
-        else write(lastWords).addListener(ChannelFutureListener.CLOSE);
-        tasks.executeLater(() -> context.close(), FATAL_MILLIS);
+        if (TlsGate.keepsWaiting(context.pipeline())) {
+            context.close();
+        } else if (openMillis == 0) {
+            write(lastWords).addListener(ChannelFutureListener.CLOSE);
+        } else {
+            write(lastWords);
+            context.channel().config().setAutoRead(true); // only reading shows that the client has closed
+        }
+        tasks.executeLater(() -> context.close(), Math.max(FATAL_MILLIS, openMillis));
     }
 
     /** Its client has reconnected: the client id is free at once, whenever the network notices the end. Any thread. */

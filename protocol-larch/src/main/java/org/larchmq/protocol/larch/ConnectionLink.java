@@ -58,6 +58,7 @@ final class ConnectionLink implements SessionOutput {
     private final EarlyAnswers early = new EarlyAnswers();
     private final DeliveryPace pace;
     private boolean isTouched;
+    private boolean hasDelivered;
     /** Whether the output has more than small deliveries, so that it is not held. */
     private boolean isAwaited;
 
@@ -167,6 +168,7 @@ final class ConnectionLink implements SessionOutput {
     public void deliverWithDetails(
             int consumerId, long sequence, int count, MessageRef message, Trail trail, DeliveryDetails details) {
         touch();
+        hasDelivered = true;
         if (message.isLarge()) deliverLarge(consumerId, sequence, count, message, trail, details);
         else deliveries.add(consumerId, sequence, count, message, trail, details);
     }
@@ -310,6 +312,10 @@ final class ConnectionLink implements SessionOutput {
         int mark = begin(FrameType.SEND_WINDOW);
         out.putInt(bytes);
         out.endFrame(mark);
+    }
+
+    boolean hasDelivered() {
+        return hasDelivered;
     }
 
     int collectedBytes() {

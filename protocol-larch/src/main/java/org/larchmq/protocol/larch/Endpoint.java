@@ -39,6 +39,7 @@ public final class Endpoint implements AutoCloseable {
     private final NextTurn nextTurn;
     private final LoopTasks tasks;
     private final Reception reception = new Reception();
+    private final LeaseHolders leaseHolders = new LeaseHolders();
     private final Consumer<RuntimeException> failures;
     private final Requests requests = new Requests();
     private final Refusals refusals = new Refusals();
@@ -136,15 +137,25 @@ public final class Endpoint implements AutoCloseable {
      */
     public void serve(Serving next) {
         onShard(() -> {
-            BrokerDoor before = doorOf(reception.serving());
-            boolean isSameDoor = before == doorOf(next);
+            Serving before = reception.serving();
+            boolean isSameDoor = doorOf(before) == doorOf(next);
             for (ConnectionHandler connection : connections) {
-                if (before != null && !isSameDoor) connection.shardSide().abandon(next);
+                if (before instanceof Serving.Here served && !isSameDoor)
+                    connection.shardSide().abandon(next, served.cluster().leaseMillis());
                 else if (next instanceof Serving.Here here)
                     connection.shardSide().tell(here.clusterFor(connection.isEncrypted()));
             }
             reception.serve(next);
         });
+    }
+
+    /** Whether a client that {@link #serve} has sent away may still hand over messages that it was sent ahead. */
+    public boolean hasLeaseHolders() {
+        return leaseHolders.isAnyLeft();
+    }
+
+    LeaseHolders leaseHolders() {
+        return leaseHolders;
     }
 
     private static BrokerDoor doorOf(Serving serving) {

@@ -32,6 +32,8 @@ final class ShardSide {
     private BrokerDoor door;
     private volatile boolean broken;
     private long turnUntil;
+    private boolean wasLeased;
+    private long leasedNanos;
     private volatile long lifeShownNanos = System.nanoTime() - SHOW_LIFE_NANOS;
 
     ShardSide(Endpoint endpoint, ConnectionHandler connection, ClientIdClaim clientId, Patience patience) {
@@ -61,11 +63,23 @@ final class ShardSide {
         if (open != null) open.broker().ended();
     }
 
-    /** The broker serves clients no more: whatever else arrives is not taken, and what was not sent is not. */
-    void abandon(Serving now) {
+    /**
+     * The broker serves clients no more: whatever else arrives is not taken, and what was not sent is not.
+     *
+     * @param leaseMillis the longest time for which a PONG has let the client hand messages over
+     */
+    void abandon(Serving now, int leaseMillis) {
         if (session == null) return; // it has not been let in
         stop();
-        connection.sendOn(now);
+        long leftMillis = leaseLeftMillis(leaseMillis);
+        if (leftMillis > 0) endpoint.leaseHolders().add(connection, leftMillis);
+        connection.sendOn(now, leftMillis);
+    }
+
+    /** Returns for how long the client may still hand messages over at most; 0 when it cannot have any, or has no lease. */
+    private long leaseLeftMillis(int leaseMillis) {
+        if (!wasLeased || !link.hasDelivered()) return 0;
+        return Math.max(0, leaseMillis - (System.nanoTime() - leasedNanos) / 1_000_000);
     }
 
     /** Ends the session, if there is one, and drops what was not sent to its client or not taken from it. */
@@ -131,7 +145,7 @@ final class ShardSide {
             ByteReader in = new ByteReader().reset(bytes, from, to);
             long sentAt = in.getLong();
             in.end();
-            link.pong(sentAt, door.leaseMillis());
+            answerPing(sentAt);
         } else if (type == FrameType.SET_CLIENT_ID) {
             setClientId(new ByteReader().reset(bytes, from, to));
         } else {
@@ -143,6 +157,12 @@ final class ShardSide {
             return isDone;
         }
         return true;
+    }
+
+    private void answerPing(long sentAt) {
+        wasLeased = true;
+        leasedNanos = System.nanoTime();
+        link.pong(sentAt, door.leaseMillis());
     }
 
     private void setClientId(ByteReader in) {
