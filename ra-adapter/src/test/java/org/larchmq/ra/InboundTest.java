@@ -581,6 +581,32 @@ class InboundTest {
         assertThat(take(1)).containsExactly("committed");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBeanThatDeactivatesItselfEndsItsMessageAndThenItsConnection(boolean isTransacted) throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setClientId("bean");
+        spec.setMaxSession(1);
+        spec.setMaxMessages(3);
+        CompletableFuture<TestBeans> self = new CompletableFuture<>();
+        self.complete(new TestBeans(isTransacted, message -> {
+            adapter.endpointDeactivation(self.get(), spec);
+            process(message);
+        }));
+        send("in", 3);
+        adapter.endpointActivation(self.get(), spec);
+        assertThat(take(1)).containsExactly("m0");
+        server.awaitIdle();
+        try (JMSContext context = broker.connectionFactory().createContext()) {
+            context.setClientID("bean"); // refused while the bean's connection is open
+            var consumer = context.createConsumer(context.createQueue("in"));
+            List<String> left = new ArrayList<>();
+            for (String text; (text = consumer.receiveBodyNoWait(String.class)) != null; ) left.add(text);
+            assertThat(left).containsExactlyInAnyOrder("m1", "m2");
+        }
+        assertThat(self.get().released.get()).isOne();
+    }
+
     @Test
     void allInstancesOfABeanShareOneCloseTimeout() throws Exception {
         int instances = 10;
