@@ -86,6 +86,11 @@ final class EndpointPool implements ServerSessionPool {
         }
     }
 
+    /** Returns the session that the calling thread is running; null for none. */
+    EndpointSession sessionOfCaller() {
+        return all.stream().filter(EndpointSession::isRunByCaller).findAny().orElse(null);
+    }
+
     void giveBack(EndpointSession session) {
         free.add(session);
     }

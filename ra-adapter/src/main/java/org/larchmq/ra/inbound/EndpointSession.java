@@ -7,6 +7,7 @@ import jakarta.jms.MessageListener;
 import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
+import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import jakarta.resource.spi.work.Work;
@@ -38,6 +39,8 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     private final Redelivering redelivering;
     private final Server server;
     private MessageEndpoint endpoint;
+    private volatile Thread runner;
+    private Runnable afterRun; // of the runner; null for nothing
     private boolean isDelivering; // guarded by this
     private boolean isClosed; // guarded by this
 
@@ -94,12 +97,27 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     @Override
     public void run() {
         long end = System.nanoTime() + LONGEST_TURN_NANOS;
+        runner = Thread.currentThread();
         try {
             do session.run();
             while (System.nanoTime() - end < 0 && pool.lendsNext(this));
         } finally {
+            Runnable last = afterRun;
+            afterRun = null;
+            runner = null;
             pool.giveBack(this);
+            if (last != null) last.run();
         }
+    }
+
+    /** Whether the calling thread is inside {@link #run}. Any thread. */
+    boolean isRunByCaller() {
+        return runner == Thread.currentThread();
+    }
+
+    /** Has a task run at the end of {@link #run}, which the caller is inside of. */
+    void afterRun(Runnable task) {
+        afterRun = task;
     }
 
     @Override
@@ -112,6 +130,7 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
         setDelivering(true);
         boolean isPrepared = false;
         try {
+            checkActive();
             if (endpoint == null) endpoint = endpoints.createEndpoint(resource);
             endpoint.beforeDelivery(ON_MESSAGE);
             isPrepared = true;
@@ -121,6 +140,11 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
                 setDelivering(false);
             }
         }
+    }
+
+    /** A bean that has deactivated itself could not close its session, which may have been lent more messages. */
+    private synchronized void checkActive() throws UnavailableException {
+        if (isClosed) throw new UnavailableException("the message-driven bean has been deactivated");
     }
 
     /**

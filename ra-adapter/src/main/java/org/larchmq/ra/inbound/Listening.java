@@ -65,12 +65,17 @@ final class Listening {
                 && !LendingConsumer.of(consumer).hasFailed();
     }
 
-    /** Takes no more messages, waits for those that are being processed, and closes the connection. */
+    /**
+     * Takes no more messages, waits for those that are being processed, and closes the connection. When the caller is an
+     * instance of the bean, the connection is closed after its message instead.
+     */
     void close() {
         quietly(() -> {
             if (consumer != null) consumer.close();
         });
-        quietly(connection::close); // first: its sessions then share one close timeout
+        EndpointSession calling = pool == null ? null : pool.sessionOfCaller();
+        if (calling != null) calling.afterRun(() -> quietly(connection::close));
+        else quietly(connection::close); // first: its sessions then share one close timeout
         if (pool != null) pool.close();
     }
 
