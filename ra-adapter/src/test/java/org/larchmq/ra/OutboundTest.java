@@ -20,11 +20,15 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import jakarta.resource.ResourceException;
 import jakarta.resource.spi.LocalTransaction;
 import jakarta.resource.spi.ManagedConnection;
 import jakarta.resource.spi.security.PasswordCredential;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -537,5 +541,37 @@ class OutboundTest {
             assertThat(again.getClientID()).isEqualTo("shop");
         }
         assertThat(pool.made).isOne();
+    }
+
+    @Test
+    void thePoolDoesNotWaitTheWholeTimeoutForABrokerThatIsDown() throws Exception {
+        assertThat(attemptsToConnect("")).isEqualTo(7);
+    }
+
+    @Test
+    void theUrlSaysHowOftenThePoolTriesToConnect() throws Exception {
+        assertThat(attemptsToConnect("&startupMaxReconnectAttempts=10")).isEqualTo(11);
+    }
+
+    /** Closes every connection to a port, and counts them until the pool's factory gives up. */
+    private int attemptsToConnect(String options) throws Exception {
+        ServerSocket noBroker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        managed.setUrl("failover:(tcp://127.0.0.1:" + noBroker.getLocalPort()
+                + ")?timeout=20s&initialReconnectDelay=1ms&maxReconnectDelay=1ms" + options);
+        FutureTask<Integer> closing = new FutureTask<>(() -> {
+            int attempts = 0;
+            try {
+                for (; ; attempts++) noBroker.accept().close();
+            } catch (SocketException closed) {
+                return attempts;
+            }
+        });
+        new Thread(closing).start();
+        try (noBroker) {
+            assertThatThrownBy(() -> managed.createManagedConnection(null, null))
+                    .isInstanceOf(ResourceException.class)
+                    .hasMessageContaining("there is no connection to");
+        }
+        return closing.get();
     }
 }
