@@ -30,6 +30,9 @@ public class LarchManagedConnectionFactory
     /** The user that a server gives for the one that is configured, or none: WildFly's recovery always needs a user. */
     private static final String AS_CONFIGURED = "as-configured";
 
+    /** With the usual pauses they take three to six seconds, which outlasts the election of a cluster's leader. */
+    private static final int FURTHER_CONNECT_ATTEMPTS = 6;
+
     private transient LarchResourceAdapter adapter;
     private transient PrintWriter log;
     private Login login = Login.NONE;
@@ -130,7 +133,11 @@ public class LarchManagedConnectionFactory
         Login as = login(subject, asked);
         String id = clientIdFor(asked);
         try {
-            return LarchManagedConnection.over(as, id, factory(as, id).createXAConnection());
+            LarchXAConnectionFactory factory = factory(as, id);
+            if (factory.getStartupMaxReconnectAttempts() < 0) { // a thread of the server must not wait for minutes
+                factory.setStartupMaxReconnectAttempts(FURTHER_CONNECT_ATTEMPTS);
+            }
+            return LarchManagedConnection.over(as, id, factory.createXAConnection());
         } catch (JMSException | IllegalArgumentException e) {
             throw new ResourceException("there is no connection to " + as.address() + ": " + e.getMessage(), e);
         }
