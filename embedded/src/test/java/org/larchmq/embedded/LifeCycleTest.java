@@ -34,8 +34,11 @@ class LifeCycleTest {
 
     private static String askAnotherProcess(Path lock) throws Exception {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        Path classes = Path.of(
-                LockProbe.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes = Path.of(LockProbe.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         Process probe = new ProcessBuilder(
                         java.toString(), "-cp", classes.toString(), LockProbe.class.getName(), lock.toString())
                 .start();
@@ -86,7 +89,9 @@ class LifeCycleTest {
         broker.close();
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
         while (heldByBroker.get().get() != null && System.nanoTime() - deadlineNanos < 0) System.gc();
-        assertThat(heldByBroker.get().get() == null).as("the broker was collected").isTrue();
+        assertThat(heldByBroker.get().get() == null)
+                .as("the broker was collected")
+                .isTrue();
         assertThat(broker.uri()).isEqualTo(uri);
     }
 }

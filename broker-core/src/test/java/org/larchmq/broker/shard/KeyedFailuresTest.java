@@ -233,7 +233,8 @@ class KeyedFailuresTest extends KeyedQueue {
         first.session.giveBack(1, 1, new OnReturn(3_600_000, "", ""));
         broker.run();
         for (int step = 0; step < 100; step++) admin("change purge\t100\tbegin\torders\t");
-        assertThat(broker.shard.state().find(false, "orders").unsettledMessages()).isZero();
+        assertThat(broker.shard.state().find(false, "orders").unsettledMessages())
+                .isZero();
 
         assertThat(admin("keys list\t\torders")).contains("state=resting");
     }

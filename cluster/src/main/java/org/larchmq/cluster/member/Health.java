@@ -53,8 +53,7 @@ final class Health {
 
     /** @param life null while the store has not been opened */
     void heard(Card other, Vitals vitals, Life life) {
-        others.computeIfAbsent(other.replica(), id -> new Seen())
-                .heard(vitals, place.clock(), logEnd(life));
+        others.computeIfAbsent(other.replica(), id -> new Seen()).heard(vitals, place.clock(), logEnd(life));
         if (life == null || vitals.safeOffset() < 0) return;
         heardOffsets.put(other.replica(), vitals.safeOffset());
         heardOffsets.keySet().retainAll(life.quorum().voters().ids());

@@ -36,8 +36,9 @@ final class RepairCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-loss",
-            description = "Repair the log of a cluster's broker, when no other broker has it. The broker leaves its cluster"
-                    + " by that, and starts again after 'cluster recover'.")
+            description =
+                    "Repair the log of a cluster's broker, when no other broker has it. The broker leaves its cluster"
+                            + " by that, and starts again after 'cluster recover'.")
     private boolean acceptLoss;
 
     @Override
@@ -59,7 +60,8 @@ final class RepairCommand implements Callable<Integer> {
             RepairReport report;
             try (ReadProgress progress = store.progress()) {
                 LogRepair.Witness witness = witness(store, progress);
-                report = LogRepair.repair(store.disk(), DataDirectory.COMMIT_LOG, sizes, needs, witness, progress::read);
+                report =
+                        LogRepair.repair(store.disk(), DataDirectory.COMMIT_LOG, sizes, needs, witness, progress::read);
             }
             conclude(report, store);
         }

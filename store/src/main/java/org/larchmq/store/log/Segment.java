@@ -110,7 +110,8 @@ final class Segment implements AutoCloseable {
 
     /** This segment as one whose unreadable blocks read as zeros. It shares the file, and is not to be closed. */
     Segment readPast(UnreadableBlocks unreadable) {
-        return new Segment(unreadable.readPast(file, baseOffset), path, baseOffset, endOffset - baseOffset, flags, salt);
+        return new Segment(
+                unreadable.readPast(file, baseOffset), path, baseOffset, endOffset - baseOffset, flags, salt);
     }
 
     /** Whether entries can be told from other bytes. */

@@ -110,7 +110,9 @@ class UnreadableSectorTest {
         LogFixture.flush(log);
         ReplicaLog replica = log.replica();
         bad.add((long) BLOCK);
-        assertThat(scrubbed(replica)).extracting(VerifyReport.Fault::physicalOffset).containsExactly(zeros);
+        assertThat(scrubbed(replica))
+                .extracting(VerifyReport.Fault::physicalOffset)
+                .containsExactly(zeros);
     }
 
     @Test
