@@ -180,6 +180,35 @@ class ClusterTest {
     }
 
     @Test
+    void aFollowerThatStillNamesTheSilentLeaderDoesNotCostTheConnectTimeout() throws Exception {
+        try (FakeBroker c = new FakeBroker().start()) {
+            a.leads(200, a, b, c);
+            b.follows(a);
+            c.leads(LEASE_MILLIS, a, b, c);
+            connect(a.failoverUri("connectTimeout=1h"));
+            consumer();
+            a.welcomesNobody();
+            a.leavesUnanswered(FrameType.CREATE_CONSUMER);
+            Session session = connection.createSession();
+            session.createConsumer(session.createQueue("other"));
+            c.expect(FrameType.CREATE_CONSUMER);
+            connection.close();
+        }
+    }
+
+    @Test
+    void aBrokerThatCannotBeReachedDoesNotCostTheConnectTimeout() throws Exception {
+        try (FakeBroker unreachable = new FakeBroker().dropsNewConnections()) {
+            a.leads(LEASE_MILLIS, a, unreachable, b);
+            b.leads(LEASE_MILLIS, a, unreachable, b);
+            connect(a.failoverUri("connectTimeout=1h"));
+            consumer();
+            a.close();
+            b.expect(FrameType.CREATE_CONSUMER);
+        }
+    }
+
+    @Test
     void withoutALeaderCallsSayWhatIsMissingWhenTheirTimeIsOver() throws Exception {
         a.leads(LEASE_MILLIS, a);
         connect(a.failoverUri("timeout=300ms"));

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -196,6 +198,17 @@ final class FakeBroker implements AutoCloseable {
     FakeBroker confirmsSends() {
         confirmsSends = true;
         return this;
+    }
+
+    /** In place of {@link #start}: fills the port's backlog, so that the system answers no further attempt to connect. */
+    FakeBroker dropsNewConnections() throws IOException {
+        while (true) {
+            try (Socket waiting = new Socket()) { // it stays in the backlog when it is closed
+                waiting.connect(server.getLocalSocketAddress(), 200);
+            } catch (SocketTimeoutException | ConnectException full) {
+                return this;
+            }
+        }
     }
 
     FakeBroker start() {
