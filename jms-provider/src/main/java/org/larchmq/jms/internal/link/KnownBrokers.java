@@ -52,6 +52,11 @@ final class KnownBrokers {
                 .toList();
     }
 
+    /** Returns the last leader as it has named itself, and as its followers name it; null for a broker that stands alone. */
+    synchronized Address leader() {
+        return leader;
+    }
+
     /** This broker serves: it is tried first when its connection is lost. */
     synchronized void served(Address broker, UUID storeId) {
         next = broker;

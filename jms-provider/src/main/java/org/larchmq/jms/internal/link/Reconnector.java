@@ -13,6 +13,7 @@ import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Redirected;
 import org.larchmq.jms.internal.net.Threads;
+import org.larchmq.jms.internal.net.ShortAttempt;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
@@ -43,6 +44,7 @@ public final class Reconnector {
     private final KnownBrokers brokers;
     private volatile boolean stopped;
     private final RefusedLogins refused;
+    private SilentBrokers silent; // null unless the leader of a cluster is searched for
     private int redirects; // in the attempt that is under way; one thread at a time connects
 
     /** Connects to one broker and logs in. */
@@ -189,7 +191,7 @@ public final class Reconnector {
     private Transport logIn(LarchUri.Address asked, LarchUri.Address broker) throws JMSException {
         refused.check(broker);
         try {
-            Transport made = connector.connect(broker);
+            Transport made = silent == null ? connector.connect(broker) : silent.connect(broker, connector);
             leaveIfStranger(asked, made);
             refused.clear();
             return made;
@@ -238,6 +240,7 @@ public final class Reconnector {
     /** Remembers a socket that is about to be connected, so that {@link #stop} can end the attempt. */
     public void isDialing(Closeable socket) {
         dialing = socket;
+        if (silent != null) silent.isDialing(socket);
         if (stopped) closeQuietly(socket);
     }
 
@@ -285,7 +288,11 @@ public final class Reconnector {
         Transport lost = link.transport();
         JMSException failure = lost.end();
         Redirected moved = failure instanceof Redirected to ? to : null;
-        if (!lost.welcome().cluster().isAlone()) brokers.passOverLast();
+        silent = null;
+        if (!lost.welcome().cluster().isAlone()) {
+            silent = new SilentBrokers(ShortAttempt.isSilence(failure) ? brokers.leader() : null);
+            brokers.passOverLast();
+        }
         int maxAttempts = options.maxReconnectAttempts();
         for (int attempt = 1; maxAttempts < 0 || attempt <= maxAttempts; attempt++) {
             if (!link.pause(moved != null ? 0 : pauses.nextNanos())) return;
