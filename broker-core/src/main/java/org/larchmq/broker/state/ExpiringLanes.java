@@ -2,6 +2,7 @@ package org.larchmq.broker.state;
 
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** The lanes that have messages which may expire, so that nobody has to look at the others. Soft. Shard thread only. */
@@ -45,6 +46,14 @@ public final class ExpiringLanes {
         if (!lane.expiry().isEmpty() || !lane.inMemory().expiry().isEmpty()) return;
         lanes.remove(lane);
         lane.forgetMayExpire();
+    }
+
+    /** Forgets all that was noted of the log's queues. For a follower: when it leads, it learns that from the rows again. */
+    public void forgetLogged() {
+        for (Lane lane : List.copyOf(lanes)) {
+            lane.expiry().forgetBelow(Long.MAX_VALUE);
+            lookedThrough(lane);
+        }
     }
 
     void remove(Lane lane) {

@@ -111,6 +111,7 @@ public final class FollowerStore {
         checkpointer.onSegmentsDeleted(() -> {
             settled.forgetBefore(Math.min(appliedOffset, checkpointer.neededByOthers()));
             tidying.start();
+            if (!leads) store.state().expiring().forgetLogged(); // only a leader's sweep takes notes out
         });
         return checkpointer;
     }
