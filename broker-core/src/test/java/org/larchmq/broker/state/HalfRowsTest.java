@@ -72,6 +72,19 @@ class HalfRowsTest {
         }
     }
 
+    /** A follower moves rows as its leader says, and never looks for old ones. Its log is kept from this place on. */
+    @Test
+    void theOldestPlaceIsKnownAtOnceAfterManyRowsWereMovedOrRestored() {
+        HalfRows rows = new HalfRows();
+        int count = 40 * HalfRows.ROWS;
+        TreeMap<Integer, HalfMessage> model = new TreeMap<>();
+        for (int i = 0; i < count; i++) model.put(rows.add(message(i)), message(i));
+        for (int slot = 0; slot < count; slot++) rows.moved(slot, 1_000_000 + slot, 55);
+        assertThat(rows.oldestPhysicalOffset()).isEqualTo(1_000_000);
+        checkpoint(rows);
+        assertThat(restarted(model).oldestPhysicalOffset()).isEqualTo(1_000_000);
+    }
+
     /** A block that is used again has no rows of those who were there before. */
     @Test
     void aBlockThatWasEmptyIsRestoredWithItsNewRowsOnly() {
