@@ -156,19 +156,17 @@ final class HalfRows {
         }
     }
 
-    /** No message is before this place in the log; {@link Long#MAX_VALUE} when there is none. */
+    /**
+     * Where the oldest message is in the log; {@link Long#MAX_VALUE} when there is none. A block is read through only when it
+     * was restored or its oldest message has gone, and a checkpoint has to copy a block with such a change anyway.
+     */
     long oldestPhysicalOffset() {
-        for (int looks = BLOCKS_PER_LOOK; ; looks--) {
-            int first = -1;
-            long oldest = Long.MAX_VALUE;
-            for (int number = 0; number < blocks.size(); number++) {
-                Block block = blocks.get(number);
-                if (block == null || block.oldest >= oldest) continue;
-                first = number;
-                oldest = block.oldest;
-            }
-            if (first < 0 || looks == 0 || findOldest(first) == oldest) return oldest;
+        long oldest = Long.MAX_VALUE;
+        for (int number = 0; number < blocks.size(); number++) {
+            Block block = blocks.get(number);
+            if (block != null && block.oldest < oldest) oldest = Math.min(oldest, findOldest(number));
         }
+        return oldest;
     }
 
     private long findOldest(int number) {
