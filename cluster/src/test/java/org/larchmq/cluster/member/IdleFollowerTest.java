@@ -31,6 +31,29 @@ class IdleFollowerTest {
         });
     }
 
+    /** The leader has moved the message and given up the rows behind it. The follower learns that after the last entry. */
+    @Test
+    void aFollowerDeletesWhatItsLeaderDeletesBehindAMessageThatWaits() {
+        BrokerSimulation.quietly(() -> {
+            BrokerStory story = new BrokerStory();
+            SimulatedMember leader = story.leader.member;
+            ReplicaLog log = leader.store().log();
+            SimulatedClient client = story.client;
+            client.onDelivery = delivery -> {
+                if (delivery.messageSequence() == 0) return;
+                client.acknowledge(true, reply -> {}, new long[] {1, delivery.sequence(), 1});
+            };
+            story.receive();
+            story.sendAndWait(30, 10_000, true);
+            story.leader.advance(15_000);
+
+            assertThat(log.startOffset()).isPositive();
+            for (SimulatedMember follower : story.cluster.others(leader)) {
+                assertThat(follower.store().log().startOffset()).isEqualTo(log.startOffset());
+            }
+        });
+    }
+
     @Test
     void anIdleLeaderDeletesWhatItKeptForAFollowerThatHasCaughtUp() {
         BrokerSimulation.quietly(() -> {

@@ -82,9 +82,21 @@ final class StormRun {
         requireLiveness();
         cluster.runUntil("all replicas are in step", IN_STEP_MILLIS, cluster::isInStep);
         cluster.watch.compareStates();
+        requireFollowersToDelete();
         if (cluster.watch.losses() == 0) drain();
         cluster.watch.recordHealedLogs();
         return judged();
+    }
+
+    /** What a leader lets go of without an entry must not keep a follower's log, also when nothing is written any more. */
+    private void requireFollowersToDelete() {
+        long start = cluster.serving().store().log().startOffset();
+        cluster.runUntil(
+                "all replicas delete the log before " + start,
+                IN_STEP_MILLIS,
+                () -> cluster.isInStep()
+                        && cluster.members.stream()
+                                .allMatch(member -> member.store().log().startOffset() >= start));
     }
 
     private void drain() {
