@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.Checkpoints;
@@ -53,6 +54,7 @@ public final class Checkpointer implements Checkpoints {
     private Runnable segmentsDeleted = () -> {};
     private LongSupplier stateOffset;
     private LongSupplier neededByOthers = () -> Long.MAX_VALUE;
+    private BooleanSupplier keepsTooMuch = () -> false;
     /** The log is flushed and committed up to here. */
     private long safeOffset;
 
@@ -106,7 +108,8 @@ public final class Checkpointer implements Checkpoints {
         long end = stateOffset.getAsLong();
         boolean hasNews = end != lastOffset || failures > 0;
         boolean keepsForOthers = deletedBefore < lastNeeded; // they may let go while nothing is written
-        if (!hasNews && !keepsForOthers && store.log().acceptsMessages()) return;
+        boolean mayFree = keepsForOthers || keepsTooMuch.getAsBoolean();
+        if (!hasNews && !mayFree && store.log().acceptsMessages()) return;
         long sinceMillis = (clock.nanoTime() - lastNanos) / 1_000_000;
         long intervalMillis = intervalMillis();
         boolean isDue = soon || sinceMillis >= intervalMillis || end - lastOffset >= logBytes;
@@ -119,7 +122,8 @@ public final class Checkpointer implements Checkpoints {
             lastNanos = clock.nanoTime();
             // other replicas may have let go of the log since the last checkpoint
             if (Math.min(lastNeeded, neededByOthers.getAsLong()) > deletedBefore) deleteUnneeded(lastNeeded);
-            if (store.state().oldestImmovable() > lastImmovable || isRestOld()) lookAtTheRest();
+            boolean isUnpinned = store.state().oldestImmovable() > lastImmovable;
+            if (isUnpinned || keepsTooMuch.getAsBoolean() || isRestOld()) lookAtTheRest();
         }
         startTimer(isDue ? intervalMillis : intervalMillis - sinceMillis);
     }
@@ -162,6 +166,11 @@ public final class Checkpointer implements Checkpoints {
     /** From where on other replicas need the log, so that it is kept for them. */
     public void keepForOthers(LongSupplier logOffset) {
         neededByOthers = logOffset;
+    }
+
+    /** As long as this holds, the log has segments that nothing waits in, and they are looked at though nothing is written. */
+    void keepsTooMuchWhile(BooleanSupplier holds) {
+        keepsTooMuch = holds;
     }
 
     /** See {@link #keepForOthers}. */

@@ -105,6 +105,7 @@ public final class FollowerStore {
         Checkpointer checkpointer = new Checkpointer(settings, store, clock, loop, checkpointThread, failed);
         // the state of one that takes over has its new epoch, which may still be taken back
         checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
+        checkpointer.keepsTooMuchWhile(() -> keepsMoreThanLeader(checkpointer.neededByOthers()));
         Executor steps = step -> loop.execute(() -> asFollower(step, failed));
         SettledRows settled = new SettledRows(store.state(), steps);
         ScheduleTidying tidying = new ScheduleTidying(store.state().schedule(), steps);
@@ -114,6 +115,11 @@ public final class FollowerStore {
             if (!leads) store.state().expiring().forgetLogged(); // only a leader's sweep takes notes out
         });
         return checkpointer;
+    }
+
+    /** A leader deletes without an entry, perhaps after the last one. A follower may have to let go of rows only then. */
+    private boolean keepsMoreThanLeader(long leadersStart) {
+        return !leads && store.log().startOffset() < leadersStart && leadersStart <= appliedOffset;
     }
 
     private void asFollower(Runnable step, Consumer<RuntimeException> failed) {
