@@ -46,6 +46,9 @@ public final class SimulatedBroker implements LoadedBroker {
     public final Shard shard;
     public RuntimeException failure;
 
+    /** Flushes that wait for a slow disk; null while the disk is fast. */
+    private List<Runnable> heldFlushes;
+
     /** A log of small segments, so that little makes it long, with salts from a seed. */
     public record SmallLog(long segmentBytes, Random salts) implements LogOpening {
         @Override
@@ -75,12 +78,27 @@ public final class SimulatedBroker implements LoadedBroker {
             BrokerSettings settings,
             LogOpening logs) {
         loop = new SimulatedLoop(clock);
-        Flusher flusher = flushBeside ? Flusher.beside(loop::execute, loop) : Flusher.inline();
+        Flusher flusher = flushBeside ? Flusher.beside(this::beginFlush, loop) : Flusher.inline();
         Executor preparing = prepareBeside ? loop::execute : Runnable::run;
         Host host = cause -> failure = cause;
         runtime = new ShardRuntime(
                 settings, new Surroundings(disk, clock, loop, flusher, preparing, loop::execute), host, logs);
         shard = runtime.shard();
+    }
+
+    private void beginFlush(Runnable flush) {
+        if (heldFlushes == null) loop.execute(flush);
+        else heldFlushes.add(flush);
+    }
+
+    /** Lets no flush beside the loop end until {@link #releaseFlushes} is called. */
+    public void holdFlushes() {
+        heldFlushes = new ArrayList<>();
+    }
+
+    public void releaseFlushes() {
+        heldFlushes.forEach(loop::execute);
+        heldFlushes = null;
     }
 
     public static SimulatedBroker on(Disk disk, SimulatedClock clock) {
