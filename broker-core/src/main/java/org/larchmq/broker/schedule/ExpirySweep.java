@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.commit.CopySteps;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
@@ -53,6 +54,7 @@ public final class ExpirySweep {
     private final Clock clock;
     private final ShardLoop loop;
     private final CommitCycle cycle;
+    private final CopySteps steps;
 
     private final Row row = new Row();
     private final Deque<Lane> learning = new ArrayDeque<>();
@@ -79,6 +81,7 @@ public final class ExpirySweep {
         this.clock = shard.clock();
         this.loop = shard.loop();
         this.cycle = shard.cycle();
+        this.steps = new CopySteps(loop, log, cycle);
     }
 
     /** Goes on with what recovery found. */
@@ -109,8 +112,7 @@ public final class ExpirySweep {
     }
 
     private void next(Runnable step) {
-        loop.execute(() -> {
-            if (cycle.isEnding()) return;
+        steps.execute(() -> {
             try {
                 step.run();
             } catch (StoreException e) {

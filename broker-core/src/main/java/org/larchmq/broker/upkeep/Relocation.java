@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.commit.CopySteps;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Journal;
-import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages.StoredHalf;
 import org.larchmq.broker.state.Lane;
@@ -56,8 +56,8 @@ public final class Relocation {
     private final ShardState state;
     private final Outcomes outcomes;
     private final Journal journal;
-    private final ShardLoop loop;
     private final CommitCycle cycle;
+    private final CopySteps steps;
     private final LongSupplier clockMillis;
     private final Runnable checkpointSoon;
     private final RelocationPace pace;
@@ -93,8 +93,8 @@ public final class Relocation {
         this.state = shard.state();
         this.outcomes = state.outcomes();
         this.journal = shard.journal();
-        this.loop = shard.loop();
         this.cycle = shard.cycle();
+        this.steps = new CopySteps(shard.loop(), log, cycle);
         this.checkpointSoon = checkpointSoon;
         this.clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(shard.clock().nanoTime());
         this.pace = new RelocationPace(log, settings, clockMillis);
@@ -184,8 +184,7 @@ public final class Relocation {
     }
 
     private void next(Runnable step) {
-        loop.execute(() -> {
-            if (cycle.isEnding()) return;
+        steps.execute(() -> {
             try {
                 step.run();
             } catch (StoreException e) {
