@@ -2,8 +2,12 @@ package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
@@ -12,10 +16,11 @@ import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
-/** Which brokers {@code larchmq cluster recover} asks whether they still run. */
+/** What {@code larchmq cluster recover} finds in a replica, and which brokers it asks whether they still run. */
 class SurvivorTest {
     private static final long CLUSTER = 7;
     private static final Voter SELF = new Voter(1, "a:1");
@@ -33,6 +38,45 @@ class SurvivorTest {
                     .extracting(Survivor.Other::address)
                     .containsExactly("b:2", "c:1");
         }
+    }
+
+    @Test
+    void aLookAtADamagedLogChangesNothing() {
+        leaveUncommitted(List.of(List.of(SELF), List.of(SELF, new Voter(2, "b:1"))));
+        long wholeEnd = look().endOffset();
+        disk.flipBit("commitlog/00000000000000000000.log", (wholeEnd - 16) * Byte.SIZE);
+        Map<String, Long> before = checksums();
+
+        Survivor.Findings damaged = look();
+        assertThat(damaged.endOffset()).isLessThan(wholeEnd);
+        assertThat(checksums()).isEqualTo(before);
+        assertThat(look()).isEqualTo(damaged);
+
+        try (Survivor survivor = new Survivor(SimulatedBroker.SETTINGS, disk)) {
+            survivor.makeCluster();
+        }
+        assertThat(look().isIncomplete()).isFalse();
+        assertThat(look().others()).isEmpty();
+    }
+
+    private Survivor.Findings look() {
+        try (Survivor survivor = new Survivor(SimulatedBroker.SETTINGS, disk)) {
+            return survivor.look();
+        }
+    }
+
+    private Map<String, Long> checksums() {
+        Map<String, Long> checksums = new TreeMap<>();
+        for (String path : disk.paths()) {
+            try (DiskFile file = disk.open(path, false)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                file.read(bytes, 0);
+                CRC32C crc = new CRC32C();
+                crc.update(bytes.flip());
+                checksums.put(path, crc.getValue());
+            }
+        }
+        return checksums;
     }
 
     private void leaveUncommitted(List<List<Voter>> changes) {
