@@ -14,6 +14,7 @@ import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
+import org.larchmq.store.io.DraftDisk;
 import org.larchmq.store.io.Randomness;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -28,19 +29,23 @@ public final class Survivor implements AutoCloseable {
 
     private final ExecutorService space = Executors.newSingleThreadExecutor(task -> new Thread(task, "larchmq-space"));
     private final Randomness randomness = Randomness.secure();
-    private final Directory directory;
-    private final QuorumFile membership;
+    private final BrokerSettings settings;
+    private final Disk disk;
 
     /** @throws CannotJoin when the directory is not that of a member */
     public Survivor(BrokerSettings settings, Disk disk) {
-        this.directory = new Directory(
-                new Workplace(disk, Clock.system(), randomness, new Now(), Runnable::run, Runnable::run, space),
-                settings);
-        if (!directory.isMember()) {
+        this.settings = settings;
+        this.disk = disk;
+        if (!Directory.isMember(disk)) {
             space.shutdown();
             throw new CannotJoin("the data directory " + settings.dataDirectory() + " belongs to no cluster");
         }
-        this.membership = directory.membership();
+    }
+
+    private Directory directoryOn(Disk files) {
+        return new Directory(
+                new Workplace(files, Clock.system(), randomness, new Now(), Runnable::run, Runnable::run, space),
+                settings);
     }
 
     /** Nothing of a running broker is needed here. */
@@ -83,8 +88,10 @@ public final class Survivor implements AutoCloseable {
         }
     }
 
-    /** Reads what is there. Like a start it cuts damage, and writes down that the replica has lost something then. */
+    /** Tells what a start would find, and changes nothing: damage is cut only in a draft of the directory. */
     public Findings look() {
+        Directory directory = directoryOn(new DraftDisk(disk));
+        QuorumFile membership = directory.membership();
         FollowerStore store = directory.openReplica(membership);
         try {
             ReplicaLog log = store.log();
@@ -141,6 +148,9 @@ public final class Survivor implements AutoCloseable {
      * back. Cut short, it is to be done again.
      */
     public void makeCluster() {
+        Directory directory = directoryOn(disk);
+        QuorumFile membership = directory.membership();
+        directory.openReplica(membership).close(); // cuts the log where look() has said that it ends
         long clusterId = randomness.nextLong() | 1;
         ReplicaId self = membership.identity().replica();
         Roster roster = new Roster(clusterId, EntryKinds.featureLevel());

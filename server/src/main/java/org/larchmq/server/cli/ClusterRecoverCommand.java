@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "recover",
         description = {
             "Go on with one replica when the majority of a cluster is gone for good. Its broker has to be stopped.",
-            "Says what the replica has and what may be missing, and makes no cluster without --accept-loss. The other replicas"
+            "Says what the replica has and what may be missing, and changes nothing without --accept-loss. The other replicas"
                     + " are refused when they come back."
         },
         mixinStandardHelpOptions = true)
@@ -50,7 +50,8 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BrokerSettings broker = settings.load().brokerSettings(data.existing(), Authenticator.anonymousOnly());
-        try (StoppedStore store = StoppedStore.lock(data.existing());
+        try (StoppedStore store =
+                        acceptLoss ? StoppedStore.lock(data.existing()) : StoppedStore.lockToRead(data.existing());
                 Survivor survivor = new Survivor(broker, store.disk())) {
             Findings findings = survivor.look();
             for (Other other : findings.others()) checkNotNeeded(other, findings);
@@ -65,9 +66,9 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                                 + " lost, repeat this command with --accept-loss");
             }
             survivor.makeCluster();
-            String summary =
-                    "This replica is a cluster of its own now. Start its broker as before, and each other one with an empty"
-                            + " data directory and --seed.";
+            String summary = "This replica is a cluster of its own now, with the log up to %,d."
+                            .formatted(findings.endOffset())
+                    + " Start its broker as before, and each other one with an empty data directory and --seed.";
             output.printDone(out, fields(summary, findings));
             return ExitCodes.OK;
         } catch (CannotJoin e) {
@@ -134,6 +135,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                         findings.endOffset(),
                         findings.isIncomplete()
                                 ? "This replica was still copying the log, or has lost a part of it: look for a better one first.\n"
+                                        + "With --accept-loss, whatever its files hold after the end named above is cut.\n"
                                 : "");
     }
 }
