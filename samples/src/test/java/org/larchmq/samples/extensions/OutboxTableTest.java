@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.jms.extension.Decision;
 import org.larchmq.jms.extension.OutboxTable;
 
@@ -110,6 +112,18 @@ class OutboxTableTest {
         assertThat(outbox.forgetBefore(database, Instant.now().minusSeconds(3600)))
                 .isZero();
         assertThat(outbox.forgetBefore(database, Instant.now().plusSeconds(3600)))
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-11:00", "+13:00"})
+    void idsAreForgottenOnTimeWhateverTheTimeZoneOfTheirWriter(String zone) throws SQLException {
+        try (Connection business = DriverManager.getConnection(url + ";TIME ZONE=" + zone)) {
+            outbox.enter(business, "ID:1-1");
+        }
+        assertThat(outbox.forgetBefore(database, Instant.now().minusSeconds(600)))
+                .isZero();
+        assertThat(outbox.forgetBefore(database, Instant.now().plusSeconds(600)))
                 .isEqualTo(1);
     }
 
