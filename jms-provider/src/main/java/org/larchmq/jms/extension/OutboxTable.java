@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.util.GregorianCalendar;
+import java.util.TimeZone;
 import javax.sql.DataSource;
 
 /**
@@ -63,12 +65,18 @@ public final class OutboxTable {
     }
 
     private void insert(Connection connection, String halfId, String outcome) throws SQLException {
-        String sql = "INSERT INTO " + name + " (HALF_ID, OUTCOME, ENTERED_AT) VALUES (?, ?, CURRENT_TIMESTAMP)";
+        String sql = "INSERT INTO " + name + " (HALF_ID, OUTCOME, ENTERED_AT) VALUES (?, ?, ?)";
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
             insert.setString(1, halfId);
             insert.setString(2, outcome);
+            setInUtc(insert, 3, Instant.now());
             insert.executeUpdate();
         }
+    }
+
+    /** The column has no time zone, and those of the database, its sessions and the applications may all differ. */
+    private static void setInUtc(PreparedStatement statement, int parameter, Instant instant) throws SQLException {
+        statement.setTimestamp(parameter, Timestamp.from(instant), new GregorianCalendar(TimeZone.getTimeZone("UTC")));
     }
 
     /** Decides as {@link #decide(Connection, String)} does, over a connection of its own. */
@@ -125,7 +133,7 @@ public final class OutboxTable {
     }
 
     /**
-     * Deletes what was entered before an instant.
+     * Deletes what was entered before an instant, by the clock of the application that entered it.
      *
      * @param instant so long ago that no business transaction from then runs and the broker has stopped asking
      * @return how many ids were deleted
@@ -133,7 +141,7 @@ public final class OutboxTable {
     public int forgetBefore(Connection connection, Instant instant) throws SQLException {
         String sql = "DELETE FROM " + name + " WHERE ENTERED_AT < ?";
         try (PreparedStatement delete = connection.prepareStatement(sql)) {
-            delete.setTimestamp(1, Timestamp.from(instant));
+            setInUtc(delete, 1, instant);
             return delete.executeUpdate();
         }
     }
