@@ -3,8 +3,11 @@ package org.larchmq.store.io;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.CodeSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.store.Warnings;
@@ -23,6 +26,37 @@ class NioDiskTest {
                             "held by process " + ProcessHandle.current().pid() + " ");
         }
         disk.lock("lock").close();
+    }
+
+    /** A POSIX system drops the lock of a process when that process closes any descriptor of the file. */
+    @Test
+    void aRefusedLockLeavesTheFirstOneInForceAgainstOtherProcesses() throws Exception {
+        try (AutoCloseable held = new NioDisk(directory).lock("lock")) {
+            for (Disk second : new Disk[] {new NioDisk(directory), NioDisk.readOnly(directory)}) {
+                assertThatThrownBy(() -> second.lock("lock")).hasMessageContaining("ALREADY_LOCKED");
+            }
+            assertThat(LockProbe.ask(directory.resolve("lock"))).isEqualTo(LockProbe.LOCKED);
+        }
+    }
+
+    /** Says by its exit code whether another process has locked a file. */
+    static final class LockProbe {
+        static final int LOCKED = 7;
+
+        static int ask(Path lock) throws Exception {
+            Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+            CodeSource source = LockProbe.class.getProtectionDomain().getCodeSource();
+            String classes = Path.of(source.getLocation().toURI()).toString();
+            return new ProcessBuilder(java.toString(), "-cp", classes, LockProbe.class.getName(), lock.toString())
+                    .start()
+                    .waitFor();
+        }
+
+        public static void main(String[] arguments) throws Exception {
+            try (FileChannel file = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE)) {
+                if (file.tryLock() == null) System.exit(LOCKED);
+            }
+        }
     }
 
     @Test
