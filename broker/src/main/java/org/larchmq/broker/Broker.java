@@ -61,7 +61,6 @@ public final class Broker implements AutoCloseable {
     private final long startedNanos = System.nanoTime();
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final CompletableFuture<String> removed = new CompletableFuture<>();
-    private final DirectoryClaim claim = new DirectoryClaim();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final Host host = new Host() {
         @Override
@@ -181,7 +180,6 @@ public final class Broker implements AutoCloseable {
         boolean isOnDisk = storage instanceof Storage.OnDisk;
         if (isOnDisk) awaitNetwork(); // a port in use is found before anything is made or recovered in a directory
         Disk disk = storage.openDisk();
-        if (isOnDisk) claim.take(settings.dataDirectory());
         directory = new DataDirectory(disk);
         if (isOnDisk) starting.starting(clients.port());
         if (cluster == null) standAlone(disk, starting);
@@ -480,9 +478,7 @@ public final class Broker implements AutoCloseable {
             for (ExecutorService executor : new ExecutorService[] {flushThread, checkpointThread, spaceThread}) {
                 if (executor != null) executor.shutdown();
             }
-            try (claim) {
-                if (directory != null) directory.close();
-            }
+            if (directory != null) directory.close();
         }
     }
 

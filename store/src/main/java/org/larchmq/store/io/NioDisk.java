@@ -178,6 +178,22 @@ public final class NioDisk implements Disk {
     public AutoCloseable lock(String path) {
         Path file = resolve(path);
         if (readOnly && !Files.exists(file)) return () -> {}; // a copy without it: no broker runs on it
+        DirectoryClaim claim = new DirectoryClaim();
+        try {
+            claim.take(file.getParent());
+            AutoCloseable lock = lockFile(file);
+            return () -> {
+                try (claim) {
+                    lock.close();
+                }
+            };
+        } catch (RuntimeException e) {
+            claim.close();
+            throw e;
+        }
+    }
+
+    private AutoCloseable lockFile(Path file) {
         try {
             FileChannel channel = reserve.open(() -> FileChannel.open(file, options(true)));
             FileLock lock = tryLock(channel, readOnly);
