@@ -197,10 +197,13 @@ public final class Halves {
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         Answer.Refused[] first = new Answer.Refused[1];
+        int[] index = {0};
         messages.forEach((number, message) -> {
-            if (first[0] == null) first[0] = wrong(destinations, number, message);
+            if (first[0] != null) return;
+            first[0] = wrong(destinations, number, message);
+            if (first[0] == null) index[0]++;
         });
-        return first[0];
+        return first[0] == null || messages.count() == 1 ? first[0] : first[0].atIndex(index[0]);
     }
 
     private Answer.Refused wrong(SessionDestinations destinations, int number, MessageRef message) {

@@ -25,7 +25,12 @@ public sealed interface Answer {
     }
 
     /** The request was not done, and has changed nothing but what its verb says. */
-    record Refused(ErrorCode code, String why) implements Answer {}
+    record Refused(ErrorCode code, String why) implements Answer {
+        /** Returns this refusal with the index of the message at fault, from 0, before its reason. */
+        public Refused atIndex(int index) {
+            return new Refused(code, "the message at index " + index + ": " + why);
+        }
+    }
 
     /**
      * A destination is open.

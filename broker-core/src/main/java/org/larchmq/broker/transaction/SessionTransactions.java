@@ -190,23 +190,22 @@ public final class SessionTransactions {
         Answer.Refused[] first = new Answer.Refused[1];
         int[] index = {staged};
         messages.forEach((number, message) -> {
-            if (first[0] == null) first[0] = wrong(number, message, index[0]++);
+            if (first[0] != null) return;
+            first[0] = wrong(number, message);
+            if (first[0] == null) index[0]++;
         });
-        return first[0];
+        return first[0] == null ? null : first[0].atIndex(index[0]);
     }
 
-    private Answer.Refused wrong(int number, MessageRef message, int index) {
+    private Answer.Refused wrong(int number, MessageRef message) {
         Destination destination = destinations.find(number);
         if (destination == null) {
             return new Answer.Refused(
                     ErrorCode.INVALID_DESTINATION,
-                    "the message at index " + index + ": its destination does not exist any more, or was not opened on"
-                            + " this connection");
+                    "its destination does not exist any more, or was not opened on this connection");
         }
         if (message.size() > room.admission.maxWholeMessageBytes()) {
-            return new Answer.Refused(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the message at index " + index + ": " + room.admission.tooLarge(message.size()));
+            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, room.admission.tooLarge(message.size()));
         }
         if (room.admission.isScheduleFull(destination, message)) {
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, room.admission.scheduleFull());
