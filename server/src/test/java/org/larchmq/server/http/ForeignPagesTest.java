@@ -50,6 +50,12 @@ class ForeignPagesTest {
     }
 
     @Test
+    void aTunnelFromAnotherPortIsProtectedTooAndWorksForLocalhost() throws IOException {
+        assertThat(answer("GET /metrics", "evil.example:9000", "", "")).contains(" 403 ");
+        assertThat(answer("GET /health/live", "localhost:9000", "", "")).contains(" 200 ");
+    }
+
+    @Test
     void aForeignPageCannotLockAUserOutWithWrongPasswords() throws IOException {
         broker.addUser("ann");
         String headers = "Origin: https://evil.example\r\nContent-Type: text/plain; x=application/json\r\n";
