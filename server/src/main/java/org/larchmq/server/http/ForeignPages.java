@@ -8,11 +8,13 @@ import org.larchmq.server.monitor.AdminError;
 
 /**
  * Refuses what a page of another site makes a browser send. Such a page has no token, but it could read the metrics of a port on
- * the loopback address, guess passwords there, and so lock users out. Proxies need no configuration.
+ * the loopback address, guess passwords there, and so lock users out. A proxy on port 80 or 443 needs no configuration.
  */
 final class ForeignPages {
     /** Hosts that nobody else can point at this machine. */
     private static final Pattern OWN_HOST = Pattern.compile("(?i)(.+\\.)?localhost\\.?|[\\d.]+|\\[.+]");
+
+    private static final int HTTP_PORT = 80;
 
     private ForeignPages() {}
 
@@ -21,7 +23,7 @@ final class ForeignPages {
         if (isRebound(asked)) {
             throw AdminError.FORBIDDEN.because(
                     "this port is on the loopback address, and the request calls it by another name",
-                    "write localhost or an IP address; let a proxy on the same port number send that as Host");
+                    "write localhost or an IP address; let a proxy send that as Host");
         }
         // A browser sends JSON to another site only after asking for permission, which is never given.
         boolean isJson = asked.header("Content-Type").toLowerCase(Locale.ROOT).startsWith("application/json");
@@ -33,13 +35,22 @@ final class ForeignPages {
         }
     }
 
-    /** Recognizes DNS rebinding: the page names our port with its own host, while a proxy's address has the proxy's port. */
+    /** Recognizes DNS rebinding: a page calls our port, or a tunnel to it, by the host of its own site. */
     private static boolean isRebound(Asked asked) {
         HttpURI named = asked.request().getHttpURI();
         return !asked.isEncrypted()
                 && asked.request().getConnectionMetaData().getLocalSocketAddress() instanceof InetSocketAddress local
                 && local.getAddress().isLoopbackAddress()
-                && named.getPort() == local.getPort()
-                && !OWN_HOST.matcher(named.getHost()).matches();
+                && isForeign(named.getHost(), named.getPort(), local.getPort());
+    }
+
+    /**
+     * A host without a port counts as that of a proxy, unless our own port is the one that browsers leave out.
+     *
+     * @param namedPort negative when the request names none
+     */
+    static boolean isForeign(String namedHost, int namedPort, int ownPort) {
+        boolean isProxy = namedPort < 0 && ownPort != HTTP_PORT;
+        return !isProxy && !OWN_HOST.matcher(namedHost).matches();
     }
 }

@@ -56,6 +56,12 @@ class ForeignPagesTest {
     }
 
     @Test
+    void port80IsProtectedAlthoughBrowsersDoNotNameIt() {
+        assertThat(ForeignPages.isForeign("evil.example", -1, 80)).isTrue();
+        assertThat(ForeignPages.isForeign("localhost", -1, 80)).isFalse();
+    }
+
+    @Test
     void aForeignPageCannotLockAUserOutWithWrongPasswords() throws IOException {
         broker.addUser("ann");
         String headers = "Origin: https://evil.example\r\nContent-Type: text/plain; x=application/json\r\n";
