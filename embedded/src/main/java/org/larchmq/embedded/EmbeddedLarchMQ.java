@@ -1,5 +1,7 @@
 package org.larchmq.embedded;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,12 +29,21 @@ import org.larchmq.jms.LarchConnectionFactory;
  * Safe to use from any thread.
  */
 public final class EmbeddedLarchMQ implements AutoCloseable {
+    private final String host;
     private final int port;
     private volatile Broker broker; // null when it is closed, since a static field may keep this object for ever
 
-    private EmbeddedLarchMQ(Broker broker) {
+    private EmbeddedLarchMQ(Broker broker, BrokerSettings settings) {
         this.broker = broker;
+        this.host = hostInUri(settings.plainHost());
         this.port = broker.port();
+    }
+
+    /** A broker that listens on all addresses is reached over the loopback address. */
+    private static String hostInUri(String listenedOn) {
+        InetAddress address = new InetSocketAddress(listenedOn, 0).getAddress();
+        if (listenedOn.isEmpty() || address != null && address.isAnyLocalAddress()) return "127.0.0.1";
+        return listenedOn.contains(":") && !listenedOn.startsWith("[") ? "[" + listenedOn + "]" : listenedOn;
     }
 
     /** Started on a free port, with nothing in it. @throws IllegalStateException when it could not start */
@@ -59,9 +70,9 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
         return new LarchConnectionFactory(uri());
     }
 
-    /** What a connection factory needs: {@code tcp://127.0.0.1:PORT}. */
+    /** What a connection factory needs: {@code tcp://127.0.0.1:PORT}, unless the settings name another host. */
     public String uri() {
-        return "tcp://127.0.0.1:" + port();
+        return "tcp://" + host + ":" + port();
     }
 
     public int port() {
@@ -138,9 +149,9 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
         /** @throws IllegalStateException when it could not start, saying why */
         public EmbeddedLarchMQ start() {
             try {
-                if (directory != null) return new EmbeddedLarchMQ(Broker.start(settingsFor(directory)));
-                BrokerSettings inMemory = settingsFor(Path.of("in-memory"));
-                return new EmbeddedLarchMQ(Broker.startInMemory(inMemory, capacityBytes));
+                BrokerSettings chosen = settingsFor(directory == null ? Path.of("in-memory") : directory);
+                Broker started = directory == null ? Broker.startInMemory(chosen, capacityBytes) : Broker.start(chosen);
+                return new EmbeddedLarchMQ(started, chosen);
             } catch (BrokerStartException e) {
                 throw new IllegalStateException("the embedded broker could not start: " + e.getMessage(), e);
             }
