@@ -2,6 +2,7 @@ package org.larchmq.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSContext;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.Broker;
 import org.larchmq.broker.settings.BrokerSettings;
 
 /** Starts and stops that meet another broker or an interrupt, and what they leave behind. */
@@ -73,6 +75,28 @@ class LifeCycleTest {
             assertThat(context.createConsumer(context.createQueue("orders")).receiveBody(String.class, 10_000))
                     .isEqualTo("one");
         }
+    }
+
+    @Test
+    void interruptsDuringTheStopLeaveItClean(@TempDir Path directory) {
+        Thread closing = new Thread(EmbeddedLarchMQ.inDirectory(directory)::close);
+        closing.start();
+        while (closing.isAlive()) {
+            closing.interrupt();
+            Thread.yield();
+        }
+        assertThat(directory.resolve("stopped")).exists();
+    }
+
+    @Test
+    void anInterruptDuringTheStartIsNotBlamedOnTheDisk(@TempDir Path directory) {
+        BrokerSettings defaults = BrokerSettings.defaults(directory);
+        BrokerSettings settings = defaults.with(defaults.network().withPort(0));
+        Throwable failure = catchThrowable(
+                () -> Broker.start(settings, port -> Thread.currentThread().interrupt()));
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failure).hasMessage("the start was interrupted");
+        EmbeddedLarchMQ.inDirectory(directory).close();
     }
 
     /** A static field of a test class lives as long as the JVM, and a broker in memory holds all its messages. */
