@@ -148,8 +148,9 @@ public final class Broker implements AutoCloseable {
             broker.release();
             throw e;
         } catch (StoreException | CannotJoin e) {
+            boolean isInterrupted = Thread.currentThread().isInterrupted(); // java.nio has closed a file then
             broker.release();
-            throw new BrokerStartException(e.getMessage(), e);
+            throw new BrokerStartException(isInterrupted ? "the start was interrupted" : e.getMessage(), e);
         } catch (InterruptedException e) {
             broker.release();
             Thread.currentThread().interrupt();
@@ -390,10 +391,11 @@ public final class Broker implements AutoCloseable {
         return member.address();
     }
 
-    /** {@link #stop()} for try-with-resources: whether everything was kept is only in the log. */
+    /** Like {@link #stop()}, but no interrupt cuts it short, and only the log says whether everything was kept. */
     @Override
     public void close() {
-        stop();
+        if (network.isOwnThread()) throw new IllegalStateException(OWN_THREAD);
+        Uninterrupted.run("larchmq-stop", this::stopInOrder);
     }
 
     /**

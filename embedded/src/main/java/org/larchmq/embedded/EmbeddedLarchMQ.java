@@ -79,18 +79,13 @@ public final class EmbeddedLarchMQ implements AutoCloseable {
         return port;
     }
 
-    /** Stops cleanly, also on a thread that was interrupted before; that thread stays interrupted. A second call does nothing. */
+    /** Stops cleanly, also on a thread that is interrupted; that thread stays interrupted. A second call does nothing. */
     @Override
     public void close() {
         Broker running = broker;
         if (running == null) return;
-        boolean wasInterrupted = Thread.interrupted(); // the interrupt would close the files that the stop writes
-        try {
-            running.close();
-            broker = null;
-        } finally {
-            if (wasInterrupted) Thread.currentThread().interrupt();
-        }
+        running.close();
+        broker = null;
     }
 
     /** What a broker is to be like. Not thread-safe; may be started from more than once. */
