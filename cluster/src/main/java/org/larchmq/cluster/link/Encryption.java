@@ -41,7 +41,7 @@ final class Encryption {
     }
 
     private static SslHandler encrypting(SSLEngine engine, Executor slow) {
-        SslHandler handler = new SslHandler(engine, slow);
+        SslHandler handler = new BoundedSslHandler(engine, slow);
         handler.setHandshakeTimeoutMillis(0); // a link has a time limit of its own
         handler.setCloseNotifyFlushTimeoutMillis(GOODBYE_MILLIS);
         return handler;
