@@ -45,6 +45,32 @@ class LinkFuzzTest {
                 .isFalse();
     }
 
+    /** Two brokers that run on copies of one data directory would vote and confirm under one name. */
+    @Test
+    void aReplicaIsConnectedAtOneAddressAtATime() {
+        Links links = new Links(new EmbeddedChannel().eventLoop(), new Welcoming(), failure -> {});
+        EmbeddedChannel original = connect(links, CARD);
+        Card copy = card("127.0.0.1:2");
+        assertThat(connect(links, copy).isOpen()).isFalse();
+        assertThat(links.cards()).containsExactly(CARD);
+
+        EmbeddedChannel second = connect(links, CARD);
+        assertThat(second.isOpen()).isTrue();
+        original.finishAndReleaseAll();
+        second.finishAndReleaseAll();
+        connect(links, copy);
+        assertThat(links.cards()).containsExactly(copy);
+        links.close();
+    }
+
+    private static EmbeddedChannel connect(Links links, Card card) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.pipeline().addLast(links.pipeline(null)).fireChannelActive();
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(introduce(card, new ByteWriter(256)).toByteBuffer()));
+        return channel;
+    }
+
     private static ByteWriter call(ByteWriter out) {
         return out.putInt(1 + Long.BYTES).putByte(FrameType.CALL.ordinal()).putLong(1);
     }
