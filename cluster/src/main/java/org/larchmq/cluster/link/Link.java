@@ -199,6 +199,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void meet(Card other) {
         Refusal refusal = links.exchange().refusal(other);
+        if (refusal == null) refusal = links.refusalOfCopy(other);
         if (refusal != null) {
             refuse(refusal);
             return;

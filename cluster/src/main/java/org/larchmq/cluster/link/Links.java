@@ -207,6 +207,20 @@ public final class Links implements Outbox {
         stranger.close();
     }
 
+    /**
+     * Refuses a replica that is connected at another address: two brokers would vote and confirm under its name. A broker that has
+     * moved tries again, and is let in when its old connection has ended. Returns null when the replica is welcome.
+     */
+    Refusal refusalOfCopy(Card other) {
+        Card known = card(other.replica());
+        if (known == null || known.address().equals(other.address())) return null;
+        return new Refusal(
+                "replica " + other.replica() + " is connected at " + known.address() + " already, so the broker at "
+                        + other.address() + " has just moved, or one of the two runs on a copy of the other's data"
+                        + " directory. Remedy: if both run, start the copy with an empty data directory and --seed",
+                false);
+    }
+
     void met(Link link) {
         links.remove(link);
         links.add(link);
