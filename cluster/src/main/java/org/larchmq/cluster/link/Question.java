@@ -18,6 +18,15 @@ public final class Question {
 
     private Question() {}
 
+    /** Something has taken the connection, and has given no answer. */
+    public static final class Unanswered extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Unanswered(String why, Throwable cause) {
+            super(why, cause);
+        }
+    }
+
     /**
      * @param address  host:port
      * @param question such as "status"
@@ -26,31 +35,41 @@ public final class Question {
      * @throws IOException               with a sentence that names the broker and what happened
      */
     public static String ask(String address, String question, TlsFiles tls) throws IOException {
+        return ask(address, question, tls, List.of(Addresses.parse(address).getHostString()));
+    }
+
+    /**
+     * Asks as {@link #ask(String, String, TlsFiles)} does, and accepts the certificates that the links accept.
+     *
+     * @param members see {@link MemberNames}
+     * @throws Unanswered when the connection was made
+     */
+    public static String ask(String address, String question, TlsFiles tls, List<String> members) throws IOException {
         InetSocketAddress to = Addresses.parse(address);
-        try (Socket socket = new Socket()) {
+        Socket socket = new Socket();
+        try (socket) {
             socket.connect(new InetSocketAddress(to.getHostString(), to.getPort()), CONNECT_MILLIS);
             socket.setSoTimeout(ANSWER_MILLIS);
             ByteWriter out = new ByteWriter(64);
             out.putInt(0).putByte(FrameType.ASK.ordinal()).putString(question);
             out.patchInt(0, out.size() - Integer.BYTES);
-            Socket channel = tls == null ? socket : encrypted(socket, to, tls);
+            Socket channel = tls == null ? socket : encrypted(socket, to, new MutualTls(tls, members));
             channel.getOutputStream().write(out.array(), 0, out.size());
             return answer(new DataInputStream(channel.getInputStream()));
         } catch (java.net.ConnectException e) {
             throw e;
         } catch (IOException | BadMessage | ProtocolException e) {
-            String refused = Encryption.explain(address, e);
-            if (refused != null) throw new IOException(refused, e);
-            throw new IOException(
-                    "the broker at " + address + " cannot be asked about its cluster: "
-                            + (e.getMessage() == null ? "it closed the connection" : e.getMessage()),
-                    e);
+            String why = Encryption.explain(address, e);
+            if (why == null) {
+                why = "the broker at " + address + " cannot be asked about its cluster: "
+                        + (e.getMessage() == null ? "it closed the connection" : e.getMessage());
+            }
+            throw socket.isConnected() ? new Unanswered(why, e) : new IOException(why, e);
         }
     }
 
-    private static Socket encrypted(Socket plain, InetSocketAddress to, TlsFiles files) throws IOException {
-        var sockets =
-                new MutualTls(files, List.of(to.getHostString())).context().getSocketFactory();
+    private static Socket encrypted(Socket plain, InetSocketAddress to, MutualTls tls) throws IOException {
+        var sockets = tls.context().getSocketFactory();
         SSLSocket socket = (SSLSocket) sockets.createSocket(plain, to.getHostString(), to.getPort(), true);
         socket.setSSLParameters(MutualTls.parameters());
         return socket;

@@ -1,14 +1,17 @@
 package org.larchmq.cluster.member;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.disk.QuorumFile;
+import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.store.io.Randomness;
+import org.larchmq.tls.TlsFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,8 @@ final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     /** It is looked five times a second. */
     private static final int FIRST_WORD_LOOKS = 15, NEXT_WORD_LOOKS = 150;
+
+    private static final int MOST_QUESTIONS = 3;
 
     private final ClusterSettings cluster;
     private int looks;
@@ -49,17 +54,40 @@ final class Joining {
     /** Keeps a first broker that has lost its disk, and is still started with --bootstrap, from making a second cluster. */
     private boolean isMadeAlready(Card self, BrokerSettings settings) {
         for (String seed : cluster.seeds()) {
-            if (seed.equals(self.address())) continue;
-            try {
-                if (Question.ask(seed, "status", settings.tls().files()).contains("\tjoined=true")) {
-                    LOG.warn("LMQ508 --bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
-                    return true;
-                }
-            } catch (IOException e) {
-                LOG.debug("The seed {} does not answer", seed, e);
+            if (resolved(seed).equals(resolved(self.address()))) continue;
+            if (statusOf(seed, settings.tls().files()).contains("\tjoined=true")) {
+                LOG.warn("LMQ508 --bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
+                return true;
             }
         }
         return false;
+    }
+
+    private static InetSocketAddress resolved(String address) {
+        InetSocketAddress named = Addresses.parse(address);
+        return new InetSocketAddress(named.getHostString(), named.getPort());
+    }
+
+    /** Returns the status of a seed, or an empty text. A seed that takes the connection may be starting, and is asked again. */
+    private String statusOf(String seed, TlsFiles tls) {
+        String why = "";
+        for (int asked = 0; asked < MOST_QUESTIONS; asked++) {
+            try {
+                return Question.ask(seed, "status", tls, cluster.reach().members());
+            } catch (Question.Unanswered e) {
+                why = e.getMessage();
+            } catch (IOException e) {
+                LOG.debug("The seed {} is not there", seed, e);
+                return "";
+            }
+        }
+        LOG.warn(
+                "LMQ575 The seed {} takes connections, but does not say whether it belongs to a cluster ({}). Remedy: if it"
+                        + " does and this broker makes another one, start this broker with an empty data directory and"
+                        + " without --bootstrap",
+                seed,
+                why);
+        return "";
     }
 
     private void check(boolean hasLog, Path directory) {
