@@ -66,9 +66,9 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                                 + " lost, repeat this command with --accept-loss");
             }
             survivor.makeCluster();
-            String summary = "This replica is a cluster of its own now, with the log up to %,d."
-                            .formatted(findings.endOffset())
-                    + " Start its broker as before, and each other one with an empty data directory and --seed.";
+            String summary =
+                    "This replica is a cluster of its own now, with the log up to %,d.".formatted(findings.endOffset())
+                            + " Start its broker as before, and each other one with an empty data directory and --seed.";
             output.printDone(out, fields(summary, findings));
             return ExitCodes.OK;
         } catch (CannotJoin e) {
