@@ -99,7 +99,7 @@ final class Life {
         this.listener = listener;
         this.now = log.now();
         this.mail = log.mail();
-        this.loop = new StoreLoop(place.loop());
+        this.loop = new StoreLoop(place.loop(), this::giveUp);
         this.store = log.store();
         this.log = log;
         Flusher beside = Flusher.beside(place.flush(), loop);

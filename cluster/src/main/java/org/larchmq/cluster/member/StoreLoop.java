@@ -1,13 +1,22 @@
 package org.larchmq.cluster.member;
 
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The shard's loop for as long as a store is open: what was left to be done for it is not done after that. */
 final class StoreLoop implements ShardLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+
     private final ShardLoop loop;
+    private final Runnable reopen;
     private boolean isOver; // on the loop only
 
-    StoreLoop(ShardLoop loop) {
+    /** @param reopen has the store opened again, when a task has met damage in a file that is derived from the log */
+    StoreLoop(ShardLoop loop, Runnable reopen) {
+        this.reopen = reopen;
         this.loop = loop;
     }
 
@@ -22,7 +31,17 @@ final class StoreLoop implements ShardLoop {
     }
 
     private void run(Runnable task) {
-        if (!isOver) task.run();
+        if (isOver) return;
+        try {
+            task.run();
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_CATALOG && e.error() != StoreError.DAMAGED_QUEUE_FILE) throw e;
+            LOG.warn(
+                    "LMQ524 A file that is derived from the log is damaged, and this replica opens its store again to"
+                            + " rebuild it: {}",
+                    e.finding());
+            reopen.run();
+        }
     }
 
     void end() {
