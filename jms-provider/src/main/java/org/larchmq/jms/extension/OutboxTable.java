@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
 import javax.sql.DataSource;
+import org.larchmq.jms.internal.time.Clock;
 
 /**
  * Remembers in the application's own database how the local transactions of half messages have ended, so that a {@link
@@ -69,7 +70,7 @@ public final class OutboxTable {
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
             insert.setString(1, halfId);
             insert.setString(2, outcome);
-            setInUtc(insert, 3, Instant.now());
+            setInUtc(insert, 3, Instant.ofEpochMilli(Clock.SYSTEM.currentTimeMillis()));
             insert.executeUpdate();
         }
     }
