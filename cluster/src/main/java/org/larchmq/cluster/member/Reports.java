@@ -52,7 +52,8 @@ final class Reports {
     /** Another broker leads. @param card of the leader, if it is connected */
     static void leader(ReplicaId leader, Card self, Card card, int epoch) {
         if (leader.equals(self.replica())) LOG.info("This broker leads the cluster, in epoch {}", epoch);
-        else LOG.info("The broker at {} leads, in epoch {}", card == null ? leader : card.address(), epoch);
+        else if (card == null) LOG.info("Replica {} leads, in epoch {}, and is not connected yet", leader, epoch);
+        else LOG.info("The broker at {} leads, in epoch {}", card.address(), epoch);
     }
 
     /** Why nobody serves clients. @param members this broker and those that it is connected to */
