@@ -65,6 +65,7 @@ public final class Broker implements AutoCloseable {
     private final Host host = new Host() {
         @Override
         public void failed(RuntimeException cause) {
+            LOG.error("LMQ101 The broker stops: {}", cause.getMessage());
             failure.completeExceptionally(cause);
         }
 

@@ -8,8 +8,6 @@ import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.store.log.CommitLog;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cycle of the shard's loop. Requests append to the log at once; when the loop has nothing else at hand, the cycle ends:
@@ -20,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * <p>Everything on the shard's loop.
  */
 public final class CommitCycle {
-    private static final Logger LOG = LoggerFactory.getLogger(CommitCycle.class);
 
     private static final long ROOM_RETRY_MILLIS = 200;
     private static final long SERVE_RETRY_MILLIS = 20;
@@ -246,7 +243,6 @@ public final class CommitCycle {
         if (down) return;
         down = true;
         log.abandon(cause);
-        LOG.error("LMQ101 The broker stops: {}", cause.getMessage());
         failures.accept(cause);
     }
 }

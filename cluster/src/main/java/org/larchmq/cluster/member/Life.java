@@ -312,9 +312,9 @@ final class Life {
         if (!quorum.mayServe(now.getAsLong()) || quorum.mark() < store.log().endOffset()) return;
         Surroundings around = new Surroundings(
                 place.disk(), place.clock(), loop, Flusher.beside(place.flush(), loop), place.space(), place.files());
-        CommitPolicy policy = new ByQuorum();
+        var leading = new ShardRuntime.Leading(log.leading(), checkpointer, new ByQuorum());
         log.leading().heedPressure(quorum::pressureOfOthers);
-        shard = new ShardRuntime(settings, around, host, new ShardRuntime.Leading(log.leading(), checkpointer, policy));
+        shard = new ShardRuntime(settings, around, loop.shielding(host), leading);
         shard.scrub().mendedBy(damage::damaged);
     }
 
@@ -376,7 +376,7 @@ final class Life {
         if (isOver) return;
         isOver = true;
         damage.stop();
-        if (!log.isDiscarded()) store.log().keepProof(quorum.mark());
+        if (!log.isDiscarded() && !loop.hasShardFailed()) store.log().keepProof(quorum.mark());
         if (shard != null) shard.depose();
         loop.end();
     }
@@ -385,7 +385,7 @@ final class Life {
     void giveUp() {
         if (isOver) return;
         end();
-        listener.over();
+        place.loop().execute(listener::over); // this closes the store, which the caller may still be using
     }
 
     /** Closes the files, on the thread that opens them; once. */

@@ -1,6 +1,7 @@
 package org.larchmq.cluster.member;
 
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.shard.Host;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
@@ -13,6 +14,7 @@ final class StoreLoop implements ShardLoop {
     private final ShardLoop loop;
     private final Runnable reopen;
     private boolean isOver; // on the loop only
+    private boolean hasShardFailed;
 
     /** @param reopen has the store opened again, when a task has met damage in a file that is derived from the log */
     StoreLoop(ShardLoop loop, Runnable reopen) {
@@ -35,13 +37,35 @@ final class StoreLoop implements ShardLoop {
         try {
             task.run();
         } catch (StoreException e) {
-            if (e.error() != StoreError.DAMAGED_CATALOG && e.error() != StoreError.DAMAGED_QUEUE_FILE) throw e;
-            LOG.warn(
-                    "LMQ524 A file that is derived from the log is damaged, and this replica opens its store again to"
-                            + " rebuild it: {}",
-                    e.finding());
-            reopen.run();
+            if (!isRebuildable(e)) throw e;
+            rebuild(e);
         }
+    }
+
+    /** Returns the host for a shard on this loop. A shard catches what its own tasks throw, and tells its host. */
+    Host shielding(Host host) {
+        return cause -> {
+            hasShardFailed = true;
+            if (cause instanceof StoreException known && isRebuildable(known)) rebuild(known);
+            else host.failed(cause);
+        };
+    }
+
+    /** Whether the shard has failed, after which its log refuses all work. */
+    boolean hasShardFailed() {
+        return hasShardFailed;
+    }
+
+    private static boolean isRebuildable(StoreException damage) {
+        return damage.error() == StoreError.DAMAGED_CATALOG || damage.error() == StoreError.DAMAGED_QUEUE_FILE;
+    }
+
+    private void rebuild(StoreException damage) {
+        LOG.warn(
+                "LMQ524 A file that is derived from the log is damaged, and this replica opens its store again to"
+                        + " rebuild it: {}",
+                damage.finding());
+        reopen.run();
     }
 
     void end() {
