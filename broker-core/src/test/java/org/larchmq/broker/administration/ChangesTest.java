@@ -1,6 +1,7 @@
 package org.larchmq.broker.administration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,9 @@ class ChangesTest {
     void aDurableSubscriptionIsDeletedWhenNobodyUsesIt() {
         client.subscribe(1, "prices", "eu", SimulatedClient.DURABLE, "", 0, reply -> {});
         assertThat(ask(operator, "subscription delete eu\tshop").code()).isEqualTo(ErrorCode.SUBSCRIPTION_IN_USE);
+        assertThatThrownBy(() -> broker.administer(shard -> shard.changes().unsubscribe("shop", "eu", true)))
+                .as("a dry run")
+                .hasMessageContaining("close its consumers first");
         client.closeConsumer(1, 0, reply -> {});
         broker.administer(shard -> shard.changes().unsubscribe("shop", "eu", true));
         assertThat(ask(operator, "subscription delete eu\tshop").code()).isEqualTo(ErrorCode.OK);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -83,6 +85,24 @@ class DestinationRemovalTest {
         broker.run();
         assertKept(deleteAsOperator(), "prepared transaction");
         client.commitBranch(BRANCH, false, reply -> {});
+        broker.run();
+        assertThat(deleteAsOperator().code()).isEqualTo(ErrorCode.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, true", "true, false, false", "false, false, true", "false, true, true", "false, true, false"})
+    void aQueueIsKeptWhileABranchThatTheLogDoesNotNameHoldsItsMessage(
+            boolean isPersistent, boolean isPrepared, boolean commits) {
+        client.send(orders, SimulatedClient.message(7, 1, new byte[1], isPersistent, 4, 0), code -> {});
+        received();
+        client.startBranch(BRANCH, false, 1, 0, reply -> {});
+        client.endBranch(BRANCH, false, List.of(), List.of(), reply -> {}, new long[] {1, 1, 1});
+        if (isPrepared) client.prepareBranch(BRANCH, reply -> {});
+        client.closeConsumer(1, 1, reply -> {});
+        broker.run();
+        assertKept(deleteAsOperator(), "a distributed transaction has received from it");
+        if (commits) client.commitBranch(BRANCH, !isPrepared, reply -> {});
+        else client.rollbackBranch(BRANCH, reply -> {});
         broker.run();
         assertThat(deleteAsOperator().code()).isEqualTo(ErrorCode.OK);
     }

@@ -65,6 +65,24 @@ class TopicSubscriptionsTest {
         assertThat(broker.answer(then -> client.unsubscribe("eu", then)).code()).isEqualTo(ErrorCode.OK);
     }
 
+    @Test
+    void aSubscriptionWhoseMessagesAnEndedBranchHoldsIsInUse_8_3_3() {
+        client.subscribe(1, "prices", "eu", DURABLE, "", 10, reply -> {});
+        int topic = client.handle(DestinationKind.TOPIC, "prices");
+        client.send(topic, SimulatedClient.message(7, 1, new byte[1], true, 4, 0), code -> {});
+        broker.run();
+        BranchId branch = new BranchId(1, new byte[] {7}, new byte[0]);
+        client.startBranch(branch, false, 1, 0, reply -> {});
+        client.endBranch(branch, false, List.of(), List.of(), reply -> {}, new long[] {1, 1, 1});
+        close(1);
+        assertThat(broker.answer(then -> client.unsubscribe("eu", then)).code())
+                .isEqualTo(ErrorCode.SUBSCRIPTION_IN_USE);
+        assertThat(subscribe(2, "eu", DURABLE, "a = 1").code()).isEqualTo(ErrorCode.SUBSCRIPTION_IN_USE);
+        client.prepareBranch(branch, reply -> {});
+        client.commitBranch(branch, false, reply -> {});
+        assertThat(broker.answer(then -> client.unsubscribe("eu", then)).code()).isEqualTo(ErrorCode.OK);
+    }
+
     /** Flags of the one that is there and has a consumer, of the one that is asked for, and the answer. */
     @ParameterizedTest
     @CsvSource({
