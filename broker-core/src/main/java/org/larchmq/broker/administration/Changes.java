@@ -71,10 +71,8 @@ public final class Changes {
     /** Deletes a durable subscription that nobody uses; returns how many messages it had. */
     public CompletableFuture<Long> unsubscribe(String client, String name, boolean dryRun) {
         return committed(() -> {
-            Subscription found = state.findSubscription(true, client, name);
-            long messages = found == null ? 0 : found.unsettled();
-            if (!dryRun || found == null)
-                rooms.topology().subscriptions().unsubscribe(client, name); // refuses an unknown one
+            long messages = rooms.topology().subscriptions().findUnused(client, name).unsettled();
+            if (!dryRun) rooms.topology().subscriptions().unsubscribe(client, name);
             return messages;
         });
     }

@@ -42,6 +42,7 @@ public final class BranchHoldings {
         soft.addAll(acknowledged.soft());
         softIndex = null;
         acknowledged.addLastOfEach(last);
+        if (!last.isEmpty()) dispatcher.branchKeys().addUnlogged(this);
         acknowledged.releaseHolders(false);
         closeKeys(acknowledged);
     }
@@ -56,6 +57,15 @@ public final class BranchHoldings {
 
     public boolean isEmpty() {
         return logged.isEmpty() && soft.isEmpty();
+    }
+
+    boolean isFrom(Subscription subscription) {
+        return last.values().stream().anyMatch(message -> message.subscription() == subscription);
+    }
+
+    /** The branch is prepared: the log names what it holds, except {@link #hasSoft}. */
+    public void prepared() {
+        if (!hasSoft()) dispatcher.branchKeys().removeUnlogged(this);
     }
 
     /** Whether it holds something that the entry of a prepare does not name. */
@@ -99,6 +109,7 @@ public final class BranchHoldings {
             }
             feedOf(message).heldKeys().settled(message.priority(), message.queueOffset(), message.inMemory());
         }
+        dispatcher.branchKeys().removeUnlogged(this);
     }
 
     /**
@@ -124,6 +135,7 @@ public final class BranchHoldings {
             redeliveries.attemptFailed(message.place(), Redeliveries.Attempt.OF_A_BRANCH);
             last.remove(next.getKey());
         }
+        dispatcher.branchKeys().removeUnlogged(this);
     }
 
     private AckList loggedButTheLast() {
@@ -157,5 +169,6 @@ public final class BranchHoldings {
             Settling.Received message = soft.get(softGivenBack);
             redeliveries.attemptFailed(message.place(), Redeliveries.Attempt.OF_A_BRANCH);
         }
+        dispatcher.branchKeys().removeUnlogged(this);
     }
 }

@@ -1,5 +1,7 @@
 package org.larchmq.broker.delivery;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.state.PreparedBranch;
@@ -13,6 +15,8 @@ import org.larchmq.broker.state.Subscription;
 public final class BranchKeys {
     private final ShardState state;
     private final Dispatcher dispatcher;
+    /** The holdings of branches that are not prepared, or that have messages which the entry of a prepare does not name. */
+    private final Set<BranchHoldings> unlogged = new HashSet<>();
 
     private interface Change {
         void of(Feed feed, int priority, long queueOffset);
@@ -31,6 +35,19 @@ public final class BranchKeys {
     /** A branch has acknowledged messages, and is not decided. */
     void closed(AckList acknowledged) {
         forEach(acknowledged, true, (feed, priority, offset) -> feed.heldKeys().close(priority, offset, false));
+    }
+
+    void addUnlogged(BranchHoldings holdings) {
+        unlogged.add(holdings);
+    }
+
+    void removeUnlogged(BranchHoldings holdings) {
+        unlogged.remove(holdings);
+    }
+
+    /** Whether a branch may hold messages of a subscription although the log does not say so. */
+    public boolean holdsUnloggedOf(Subscription subscription) {
+        return unlogged.stream().anyMatch(holdings -> holdings.isFrom(subscription));
     }
 
     /** A branch is committed. */

@@ -50,6 +50,9 @@ public final class DestinationRemoval {
             }
             PreparedBranch holder = state.branches().holderOf(subscription);
             if (holder != null) throw inUse(destination, "a prepared transaction has received from it: " + holder.id());
+            if (dispatcher.branchKeys().holdsUnloggedOf(subscription)) {
+                throw inUse(destination, TopicSubscriptions.HELD_BY_A_BRANCH);
+            }
             if (destination.isTopic()) throw inUse(destination, "delete its subscriptions first");
         }
         if (state.openTransactions().haveMessagesFor(destination.id())) {

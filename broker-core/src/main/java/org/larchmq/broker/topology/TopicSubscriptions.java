@@ -27,6 +27,9 @@ public final class TopicSubscriptions {
     /** Selectors of durable subscriptions take heap without a consumer too, and are in the head of each segment. */
     private static final long MAX_DURABLE_SELECTOR_CHARS = 20_000_000;
 
+    static final String HELD_BY_A_BRANCH =
+            "a distributed transaction has received from it; commit it or roll it back first";
+
     private final BrokerSettings settings;
     private final ShardState state;
     private final Journal journal;
@@ -79,7 +82,7 @@ public final class TopicSubscriptions {
         boolean same = existing.destination() == topic && existing.terms().equals(terms);
         if (same && (shared || !active)) return existing;
         if (active) throw inUse(existing, same ? "it is not shared" : "it has another topic or selector");
-        checkNotPrepared(existing);
+        checkNotHeldByBranch(existing);
         if (!terms.durable()) end(existing);
         return create(topic, terms); // one entry ends the durable one that is there, and makes the other
     }
@@ -153,6 +156,15 @@ public final class TopicSubscriptions {
      * @throws ProtocolException SUBSCRIPTION_UNKNOWN or SUBSCRIPTION_IN_USE
      */
     public void unsubscribe(String clientId, String name) {
+        journal.append(new SubscriptionDeleted(findUnused(clientId, name).id()));
+    }
+
+    /**
+     * Returns a durable subscription that {@link #unsubscribe} would delete.
+     *
+     * @throws ProtocolException SUBSCRIPTION_UNKNOWN or SUBSCRIPTION_IN_USE
+     */
+    public Subscription findUnused(String clientId, String name) {
         Subscription subscription = state.findSubscription(true, clientId, name);
         if (subscription == null) {
             throw new ProtocolException(
@@ -161,17 +173,19 @@ public final class TopicSubscriptions {
         Feed feed = dispatcher.feed(subscription);
         if (feed.hasConsumers()) throw inUse(subscription, "close its consumers first");
         if (feed.isInUse()) throw inUse(subscription, "messages received from it are not acknowledged or committed");
-        checkNotPrepared(subscription);
-        journal.append(new SubscriptionDeleted(subscription.id()));
+        checkNotHeldByBranch(subscription);
+        return subscription;
     }
 
-    /** What a prepared transaction has received comes back when it is rolled back, and needs somewhere to go. */
-    private void checkNotPrepared(Subscription subscription) {
+    /** What a distributed transaction has received comes back when it is rolled back, and needs somewhere to go. */
+    private void checkNotHeldByBranch(Subscription subscription) {
         PreparedBranch holder = state.branches().holderOf(subscription);
-        if (holder == null) return;
-        throw inUse(
-                subscription,
-                "the prepared transaction " + holder.id() + " has received from it; commit it or roll it back first");
+        if (holder != null) {
+            throw inUse(
+                    subscription,
+                    "the prepared transaction " + holder.id() + " has received from it; commit it or roll it back first");
+        }
+        if (dispatcher.branchKeys().holdsUnloggedOf(subscription)) throw inUse(subscription, HELD_BY_A_BRANCH);
     }
 
     private static String text(String clientId, String name) {

@@ -41,6 +41,7 @@ final class PreparedDecisions {
                 branch.user,
                 room.shard.clock().currentTimeMillis(),
                 branch.holdings.logged()));
+        branch.holdings.prepared();
         if (branch.holdings.hasSoft()) soft.put(branch.id, branch.holdings);
     }
 
