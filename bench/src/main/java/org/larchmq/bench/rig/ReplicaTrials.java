@@ -76,14 +76,19 @@ record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, 
             throws IOException, InterruptedException {
         List<Flip> inLog = flips.stream().filter(Flip::isInLog).toList();
         int mended = 0;
-        for (Flip flip : inLog) if (flip.isUndone()) mended++;
+        int deleted = 0;
+        for (Flip flip : inLog) {
+            if (flip.isUndone()) mended++;
+            else if (Files.notExists(flip.file())) deleted++;
+        }
         long reports = victim.process.output().stream()
                 .skip(linesBefore)
                 .filter(REPORT.asPredicate())
                 .count();
         rig.say(
-                "    the logs are the same again; %d flips in the log, %d of them mended; %d reports of damage",
-                inLog.size(), mended, reports);
+                "    the logs are the same again; %d flips in the log, %d of them mended, %d in segments that were deleted"
+                        + " meanwhile; %d reports of damage",
+                inLog.size(), mended, deleted, reports);
         if (mended > 0 && reports == 0) rig.failed("%s has mended its log and reported no damage: %s", victim, inLog);
     }
 
