@@ -841,6 +841,26 @@ class QuorumScenariosTest {
         story.end();
     }
 
+    @Test
+    void aNewLeaderThatHasHeardOnlyAFullDiskRefusesNobody() {
+        Story story = new Story(3, Rules::new);
+        SimulatedCluster cluster = story.cluster;
+        cluster.cut(story.third, story.second);
+        story.leader.log.fill(true);
+        cluster.step(story.leader, () -> story.leader.quorum.handOver(story.second.id, cluster.clock(story.leader)));
+        assertThat(story.awaitLeader(story.leader)).isSameAs(story.second);
+        for (int i = 0; i < 10; i++) {
+            cluster.run(50);
+            assertThat(story.second.quorum.pressureOfOthers()).isZero();
+        }
+        cluster.run(1000);
+        assertThat(story.second.quorum.pressureOfOthers())
+                .as("when the third replica stays away")
+                .isEqualTo(QuorumLog.FULL);
+        story.leader.log.fill(false);
+        story.end();
+    }
+
     /** The leader stays in office, so that it can refuse senders with a reason; with the disks' room all goes on by itself. */
     @Test
     void fullDisksOfAMajorityAreKnownToTheLeader() {
