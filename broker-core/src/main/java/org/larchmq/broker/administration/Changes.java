@@ -23,7 +23,6 @@ import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
-import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -71,7 +70,8 @@ public final class Changes {
     /** Deletes a durable subscription that nobody uses; returns how many messages it had. */
     public CompletableFuture<Long> unsubscribe(String client, String name, boolean dryRun) {
         return committed(() -> {
-            long messages = rooms.topology().subscriptions().findUnused(client, name).unsettled();
+            long messages =
+                    rooms.topology().subscriptions().findUnused(client, name).unsettled();
             if (!dryRun) rooms.topology().subscriptions().unsubscribe(client, name);
             return messages;
         });

@@ -183,7 +183,8 @@ public final class TopicSubscriptions {
         if (holder != null) {
             throw inUse(
                     subscription,
-                    "the prepared transaction " + holder.id() + " has received from it; commit it or roll it back first");
+                    "the prepared transaction " + holder.id()
+                            + " has received from it; commit it or roll it back first");
         }
         if (dispatcher.branchKeys().holdsUnloggedOf(subscription)) throw inUse(subscription, HELD_BY_A_BRANCH);
     }

@@ -90,7 +90,13 @@ class DestinationRemovalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, true", "true, false, false", "false, false, true", "false, true, true", "false, true, false"})
+    @CsvSource({
+        "true, false, true",
+        "true, false, false",
+        "false, false, true",
+        "false, true, true",
+        "false, true, false"
+    })
     void aQueueIsKeptWhileABranchThatTheLogDoesNotNameHoldsItsMessage(
             boolean isPersistent, boolean isPrepared, boolean commits) {
         client.send(orders, SimulatedClient.message(7, 1, new byte[1], isPersistent, 4, 0), code -> {});
