@@ -301,14 +301,14 @@ final class Leader extends Role {
         return pressureOfOthers;
     }
 
-    /** Whoever is not heard says nothing: too few of them hold up commitments, and are no reason to refuse messages. */
+    /** A silent voter is no reason to refuse messages, and one that has yet to find a new leader is taken to have room. */
     private int pressureOfOthers(long now) {
         VoterSet voters = self.log.voters();
         int needed = voters.majority() - (voters.contains(self.id()) ? 1 : 0);
-        int[] heard = voters.ids().stream()
+        int[] heard = voters.without(self.id()).ids().stream()
                 .map(followers::get)
-                .filter(progress -> !isSilent(progress, now))
-                .mapToInt(Progress::pressure)
+                .filter(each -> each == null ? now - electedAt < self.timing.leaseNanos() / 2 : !isSilent(each, now))
+                .mapToInt(each -> each == null ? 0 : each.pressure())
                 .sorted()
                 .toArray();
         return needed == 0 || heard.length < needed ? 0 : heard[needed - 1];
