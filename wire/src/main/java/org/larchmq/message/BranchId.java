@@ -26,6 +26,7 @@ public final class BranchId {
     private final int formatId;
     private final byte[] globalId;
     private final byte[] qualifier;
+    private final int hash; // each request about a branch looks it up in several tables
 
     /**
      * Makes an id from the parts of an Xid.
@@ -46,6 +47,7 @@ public final class BranchId {
         this.formatId = formatId;
         this.globalId = globalId.clone();
         this.qualifier = qualifier.clone();
+        hash = (31 * Arrays.hashCode(this.globalId) + Arrays.hashCode(this.qualifier)) * 31 + formatId;
     }
 
     public int formatId() {
@@ -109,7 +111,7 @@ public final class BranchId {
 
     @Override
     public int hashCode() {
-        return (31 * Arrays.hashCode(globalId) + Arrays.hashCode(qualifier)) * 31 + formatId;
+        return hash;
     }
 
     @Override

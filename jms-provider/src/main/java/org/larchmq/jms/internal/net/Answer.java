@@ -12,6 +12,7 @@ abstract class Answer {
     private volatile boolean complete;
     private volatile Thread waiter;
     private ReadTurn awaited;
+    private SharedWrites writes; // null: the waiter writes for nobody
     private JMSException failure;
 
     /** Why the broker refused, or why no answer will come; null when all went well. Valid once complete. */
@@ -27,10 +28,17 @@ abstract class Answer {
         failure = why;
     }
 
+    /** Has the calling thread, which is about to wait, write the requests of others when it wakes up. */
+    final void share(SharedWrites with) {
+        if (Threads.mayUseSocket()) writes = with; // a virtual thread might get no carrier until those are answered
+    }
+
     final void complete() {
         complete = true;
         Thread waiting = waiter;
-        if (waiting != null && noLongerWaits(waiting)) LockSupport.unpark(waiting);
+        if (waiting == null || !noLongerWaits(waiting)) return;
+        if (writes != null) writes.woken();
+        LockSupport.unpark(waiting);
     }
 
     private boolean noLongerWaits(Thread waiting) {
@@ -68,7 +76,8 @@ abstract class Answer {
             LockSupport.parkNanos(this, left);
             interrupted |= Thread.interrupted();
         }
-        noLongerWaits(Thread.currentThread());
+        boolean isWoken = !noLongerWaits(Thread.currentThread());
+        if (isWoken && writes != null) writes.resumed();
         if (interrupted) Thread.currentThread().interrupt();
     }
 }

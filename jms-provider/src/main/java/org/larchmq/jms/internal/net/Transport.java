@@ -30,6 +30,7 @@ public final class Transport {
     private final Frames.Welcome welcome;
     private final BrokerTime time;
     private final Outbound outbound;
+    private final SharedWrites writes;
     private final Requests requests;
     private final TransportEvents events;
     private final ReadTurn readTurn;
@@ -53,6 +54,7 @@ public final class Transport {
         FrameReader frames = made.frames();
         String name = "larchmq-" + peer + "-" + socket.getLocalPort();
         outbound = new Outbound(made.out(), this::writeFailed, limits, name, clock, Threads::mayUseSocket);
+        writes = new SharedWrites(outbound::flush);
         outbound.setWindow(welcome.sendWindowBytes());
         Runnable ping = () -> outbound.appendUrgent(out -> PingFrames.encodePing(clock.nanoTime(), out));
         lease = new Lease(welcome.cluster(), clock, ping);
@@ -177,7 +179,8 @@ public final class Transport {
      */
     public Frames.Reply call(int timeoutMillis, BiConsumer<Integer, ByteWriter> frame) throws JMSException {
         PendingRequest request = ask(frame);
-        outbound.flush();
+        request.request.share(writes);
+        writes.request();
         return request.await(timeoutMillis);
     }
 
