@@ -1,9 +1,10 @@
 package org.larchmq.ra;
 
-import javax.naming.InitialContext;
+import java.util.Objects;
 import javax.naming.NamingException;
 import org.larchmq.jms.LarchXAConnectionFactory;
 import org.larchmq.ra.inbound.BrokerSource;
+import org.larchmq.ra.inbound.Lookup;
 
 /**
  * The broker of a message-driven bean: what its own properties say, then its connection factory, then the adapter.
@@ -13,11 +14,11 @@ import org.larchmq.ra.inbound.BrokerSource;
  * @param ofAdapter what the resource adapter says
  * @param family    of the adapter's factories
  */
-record ChosenBroker(String lookup, Login own, Login ofAdapter, LarchXAConnectionFactory family)
+record ChosenBroker(Lookup lookup, Login own, Login ofAdapter, LarchXAConnectionFactory family)
         implements BrokerSource {
     Login login() throws NamingException {
         if (lookup == null) return own.or(ofAdapter);
-        Object found = new InitialContext().lookup(lookup);
+        Object found = lookup.find();
         if (found instanceof BrokerReference factory) return own.or(factory.login());
         throw new NamingException("connectionFactoryLookup=" + lookup + " leads to a "
                 + (found == null ? null : found.getClass().getName())
@@ -26,7 +27,14 @@ record ChosenBroker(String lookup, Login own, Login ofAdapter, LarchXAConnection
 
     @Override
     public LarchXAConnectionFactory factory() throws NamingException {
-        return login().factory(family);
+        LarchXAConnectionFactory factory = login().factory(family);
+        if (own.url() == null) factory.setClientId(""); // only one connection can have the id of a shared URL
+        return factory;
+    }
+
+    /** Whether both come from the same activation properties. */
+    boolean isChosenLike(ChosenBroker other) {
+        return own.equals(other.own) && Objects.toString(lookup).equals(Objects.toString(other.lookup));
     }
 
     @Override

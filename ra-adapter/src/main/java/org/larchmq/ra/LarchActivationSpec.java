@@ -9,6 +9,7 @@ import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.ResourceAdapter;
 import java.io.Serializable;
 import org.larchmq.jms.LarchXAConnectionFactory;
+import org.larchmq.ra.inbound.Lookup;
 import org.larchmq.ra.inbound.Reconnecting;
 import org.larchmq.ra.inbound.Redelivering;
 import org.larchmq.ra.inbound.Subscription;
@@ -58,7 +59,7 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
         if (isDurable() && isEmpty(subscriptionName)) {
             throw invalid("subscriptionName", null, "a name, because subscriptionDurability is Durable");
         }
-        if (isDurable() && isEmpty(destinationLookup) && !Topic.class.getName().equals(destinationType)) {
+        if (isDurable() && type() == Queue.class) {
             throw invalid("destinationType", destinationType, "jakarta.jms.Topic for subscriptionDurability=Durable");
         }
         expectBetween("maxSession", maxSession, 1, 10_000);
@@ -111,7 +112,7 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
     /** What the bean listens to. */
     Subscription subscription() {
         return new Subscription(
-                isEmpty(destinationLookup) ? null : destinationLookup,
+                isEmpty(destinationLookup) ? null : new Lookup(destinationLookup),
                 destination,
                 type(),
                 isEmpty(messageSelector) ? null : messageSelector,
@@ -130,7 +131,7 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
 
     ChosenBroker broker(LarchResourceAdapter owner) {
         return new ChosenBroker(
-                isEmpty(connectionFactoryLookup) ? null : connectionFactoryLookup,
+                isEmpty(connectionFactoryLookup) ? null : new Lookup(connectionFactoryLookup),
                 login,
                 owner.login(),
                 owner.family());

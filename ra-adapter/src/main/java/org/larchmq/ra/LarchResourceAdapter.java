@@ -31,13 +31,15 @@ import org.larchmq.ra.inbound.Server;
 public final class LarchResourceAdapter implements ResourceAdapter {
     private static final Logger LOG = System.getLogger(LarchResourceAdapter.class.getName());
 
-    private final Map<Activated, EndpointActivation> activations = new HashMap<>();
+    private final Map<Activated, Active> activations = new HashMap<>();
     private final LarchXAConnectionFactory family = new LarchXAConnectionFactory();
     private volatile Login login = Login.DEFAULT;
     private volatile Server server;
 
     /** A message-driven bean, as the server names it when it deactivates it. */
     private record Activated(MessageEndpointFactory endpoints, ActivationSpec spec) {}
+
+    private record Active(EndpointActivation activation, ChosenBroker broker) {}
 
     // Properties.
 
@@ -93,12 +95,12 @@ public final class LarchResourceAdapter implements ResourceAdapter {
 
     @Override
     public void stop() {
-        List<EndpointActivation> left;
+        List<Active> left;
         synchronized (activations) {
             left = List.copyOf(activations.values());
             activations.clear();
         }
-        left.forEach(EndpointActivation::end);
+        left.forEach(each -> each.activation.end());
         if (server != null) server.timer().cancel();
     }
 
@@ -114,10 +116,11 @@ public final class LarchResourceAdapter implements ResourceAdapter {
                             + e.getMessage(),
                     e);
         }
+        ChosenBroker broker = own.broker(this);
         EndpointActivation activation =
-                new EndpointActivation(endpoints, own.subscription(), own.broker(this), own.reconnecting(), server);
+                new EndpointActivation(endpoints, own.subscription(), broker, own.reconnecting(), server);
         synchronized (activations) {
-            activations.put(new Activated(endpoints, spec), activation);
+            activations.put(new Activated(endpoints, spec), new Active(activation, broker));
         }
         activation.begin();
     }
@@ -131,30 +134,48 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     /** Returns when none of the bean's instances works on a message any more. */
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
-        EndpointActivation activation;
+        Active active;
         synchronized (activations) {
-            activation = activations.remove(new Activated(endpoints, spec));
+            active = activations.remove(new Activated(endpoints, spec));
         }
-        if (activation != null) activation.end();
+        if (active != null) active.activation.end();
     }
 
-    /** Returns what recovers the transactions of message-driven beans; it connects when it is used. */
+    /**
+     * Returns what recovers the transactions of message-driven beans; it connects when it is used.
+     *
+     * @throws ResourceException when the broker of no bean is known yet; an empty answer would say that nothing is in doubt
+     */
     @Override
     public XAResource[] getXAResources(ActivationSpec[] specs) throws ResourceException {
         Set<Login> logins = new LinkedHashSet<>();
+        ResourceException unknown = null;
         for (ActivationSpec spec : specs) {
+            ChosenBroker broker = own(spec).broker(this);
             try {
-                logins.add(own(spec).broker(this).login());
+                for (ChosenBroker each : asActivated(broker)) logins.add(each.login());
             } catch (NamingException e) {
-                LOG.log(
-                        Level.WARNING,
-                        "LMQ701 The transactions of a message-driven bean cannot be recovered now: " + e.getMessage(),
-                        e);
+                String text = "The transactions of a message-driven bean cannot be recovered until " + broker
+                        + " is deployed: " + e.getMessage();
+                LOG.log(Level.WARNING, "LMQ701 " + text, e);
+                unknown = new ResourceException(text, e);
             }
         }
+        if (logins.isEmpty() && unknown != null) throw unknown;
         List<XAResource> resources = new ArrayList<>();
         for (Login one : logins) resources.addAll(one.factory(family).createRecoveryResources());
         return resources.toArray(XAResource[]::new);
+    }
+
+    /** Returns the broker as active beans have found it: the thread that recovers does not see the names of applications. */
+    private List<ChosenBroker> asActivated(ChosenBroker broker) {
+        synchronized (activations) {
+            List<ChosenBroker> found = activations.values().stream()
+                    .map(Active::broker)
+                    .filter(broker::isChosenLike)
+                    .toList();
+            return found.isEmpty() ? List.of(broker) : found;
+        }
     }
 
     @Override

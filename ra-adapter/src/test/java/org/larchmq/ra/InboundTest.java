@@ -372,6 +372,23 @@ class InboundTest {
     }
 
     @Test
+    void aMessageComesAgainWhenItsTransactionTimesOutInTheBean() throws Exception {
+        LarchActivationSpec spec = queue("in");
+        spec.setMaxSession(1);
+        TestBeans beans = new TestBeans(true, message -> {
+            if (message.getBody(String.class).equals("m0") && !message.getJMSRedelivered()) {
+                TestServer.reap(TestServer.transactions().getTransaction());
+            } else {
+                process(message);
+                reportTheOutcome();
+            }
+        });
+        send("in", 2);
+        adapter.endpointActivation(beans, spec);
+        assertThat(take(4)).containsExactlyInAnyOrder("m0", "m1", "committed", "committed");
+    }
+
+    @Test
     void anApplicationExceptionLeavesTheTransactionToTheServer() throws Exception {
         adapter.endpointActivation(
                 new TestBeans(true, message -> {

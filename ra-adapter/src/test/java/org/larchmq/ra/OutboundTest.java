@@ -18,8 +18,10 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
+import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import jakarta.jms.TopicConnectionFactory;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.LocalTransaction;
 import jakarta.resource.spi.ManagedConnection;
@@ -55,6 +57,8 @@ import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.jms.extension.Schedule;
 import org.larchmq.jms.extension.TransactionalProducer;
 import org.larchmq.ra.outbound.LarchManagedConnectionFactory;
+import org.larchmq.ra.outbound.LarchManagedQueueConnectionFactory;
+import org.larchmq.ra.outbound.LarchManagedTopicConnectionFactory;
 
 /** Connections of applications: what the Connectors and Jakarta EE specifications demand of handles and their pool. */
 @Timeout(60)
@@ -347,6 +351,52 @@ class OutboundTest {
     }
 
     @Test
+    void aReusedConnectionReportsItsLoss() throws Exception {
+        send("a");
+        factory.createConnection();
+        assertThat(pool.made).isOne();
+        broker.close();
+        Await.until("the pool is told", () -> pool.dropped() == 1);
+    }
+
+    @Test
+    void twoHandlesShareOneConnectionAndItsTransaction() throws Exception {
+        ManagedConnection shared = managed.createManagedConnection(null, null);
+        pool.free.add(shared);
+        List<Object> handles = List.of(shared.getConnection(null, null), shared.getConnection(null, null));
+        shared.getLocalTransaction().begin();
+        for (Object each : handles) {
+            try (Connection handle = (Connection) each) {
+                Session session = handle.createSession();
+                session.createProducer(session.createQueue("q")).send(session.createTextMessage("shared"));
+            }
+        }
+        assertThat(received()).isNull();
+        shared.getLocalTransaction().commit();
+        assertThat(List.of(received(), received())).containsOnly("shared");
+    }
+
+    @Test
+    void queueAndTopicConnectionsSendAndReceive() throws Exception {
+        var queues = new LarchManagedQueueConnectionFactory();
+        queues.setUrl(broker.uri());
+        try (var connection = ((QueueConnectionFactory) queues.createConnectionFactory(pool)).createQueueConnection()) {
+            var session = connection.createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
+            session.createSender(session.createQueue("q")).send(session.createTextMessage("sent"));
+        }
+        assertThat(received()).isEqualTo("sent");
+        var topics = new LarchManagedTopicConnectionFactory();
+        topics.setUrl(broker.uri());
+        try (var connection = ((TopicConnectionFactory) topics.createConnectionFactory(pool)).createTopicConnection()) {
+            var session = connection.createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
+            var subscriber = session.createSubscriber(session.createTopic("t"));
+            connection.start();
+            session.createPublisher(subscriber.getTopic()).publish(session.createTextMessage("published"));
+            assertThat(subscriber.receive().getBody(String.class)).isEqualTo("published");
+        }
+    }
+
+    @Test
     void aLostConnectionIsNotMatched() throws Exception {
         send("a");
         assertThat(managed.matchManagedConnections(pool.free, null, null)).isNotNull();
@@ -424,20 +474,10 @@ class OutboundTest {
     void aTransactionThatTimedOutDoesNotReachTheNextUser() throws Exception {
         transactions.begin();
         send("late");
-        reap(transactions.suspend());
+        TestServer.reap(transactions.suspend());
         send("next");
         assertThat(pool.made).isOne();
         assertThat(received()).isEqualTo("next");
-    }
-
-    /** Rolls back as a transaction manager does after a time-out, in a thread of its own. */
-    private static void reap(Transaction late) throws Exception {
-        FutureTask<Void> reaper = new FutureTask<>(() -> {
-            late.rollback();
-            return null;
-        });
-        new Thread(reaper).start();
-        reaper.get();
     }
 
     /** A server may delist a connection when its handle is closed, and pool it before the transaction is over. */
@@ -456,7 +496,7 @@ class OutboundTest {
         late.delistResource(pooled.getXAResource(), delisting);
         pooled.cleanup();
 
-        reap(late);
+        TestServer.reap(late);
         send("next");
 
         assertThat(pool.made).isZero();

@@ -14,12 +14,14 @@ import jakarta.resource.spi.work.WorkException;
 import jakarta.resource.spi.work.WorkListener;
 import jakarta.resource.spi.work.WorkManager;
 import jakarta.resource.spi.work.WorkRejectedException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.nio.file.Path;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -40,6 +42,16 @@ final class TestServer implements BootstrapContext, WorkManager, AutoCloseable {
 
     static TransactionManager transactions() {
         return com.arjuna.ats.jta.TransactionManager.transactionManager();
+    }
+
+    /** Rolls back as a transaction manager does after a time-out, in a thread of its own. */
+    static void reap(Transaction late) throws Exception {
+        FutureTask<Void> reaper = new FutureTask<>(() -> {
+            late.rollback();
+            return null;
+        });
+        new Thread(reaper).start();
+        reaper.get();
     }
 
     @Override

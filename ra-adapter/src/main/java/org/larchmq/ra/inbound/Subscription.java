@@ -6,7 +6,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Topic;
 import jakarta.jms.XAConnection;
-import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.jms.destination.LarchQueue;
 import org.larchmq.jms.destination.LarchTopic;
@@ -27,7 +26,7 @@ import org.larchmq.jms.destination.LarchTopic;
  * @param redelivering    what becomes of a message that the bean fails with
  */
 public record Subscription(
-        String lookup,
+        Lookup lookup,
         String name,
         Class<? extends Destination> type,
         String selector,
@@ -42,7 +41,7 @@ public record Subscription(
     /** @throws NamingException when there is nothing of this name, or something else than a destination of this type */
     Destination destination() throws NamingException {
         if (lookup == null) return isTopic() ? new LarchTopic(name) : new LarchQueue(name);
-        Object found = new InitialContext().lookup(lookup);
+        Object found = lookup.find();
         if (type.isInstance(found)) return type.cast(found);
         if (found instanceof Destination) {
             throw new NamingException("destinationLookup=" + lookup + " leads to " + found + ", which contradicts"

@@ -1,0 +1,46 @@
+package org.larchmq.ra.inbound;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.stream.Stream;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
+/**
+ * A JNDI name in an activation property. A server shows the names of an application to the thread that activates its bean, but
+ * need not show them to the threads that connect later. So such a name is looked up at once and kept. Safe from any thread.
+ */
+public final class Lookup {
+    private static final Logger LOG = System.getLogger(Lookup.class.getName());
+
+    private final String name;
+    private final Object ofApplication; // null: looked up at each use
+
+    /** Looks the name up in the calling thread, if it belongs to an application. */
+    public Lookup(String name) {
+        this.name = name;
+        boolean isOfApplication =
+                Stream.of("java:app/", "java:module/", "java:comp/").anyMatch(name::startsWith);
+        ofApplication = isOfApplication ? findOrNull(name) : null;
+    }
+
+    private static Object findOrNull(String name) {
+        try {
+            return InitialContext.doLookup(name);
+        } catch (NamingException e) {
+            LOG.log(Level.DEBUG, name + " is not bound yet, and is looked up again when it is needed", e);
+            return null;
+        }
+    }
+
+    /** Returns the object of this name. @throws NamingException when there is none now */
+    public Object find() throws NamingException {
+        return ofApplication != null ? ofApplication : InitialContext.doLookup(name);
+    }
+
+    /** Returns the name. */
+    @Override
+    public String toString() {
+        return name;
+    }
+}
