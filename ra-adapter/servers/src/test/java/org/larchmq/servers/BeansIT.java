@@ -32,6 +32,7 @@ import org.larchmq.servers.beans.Mailer;
 import org.larchmq.servers.beans.Resources;
 import org.larchmq.servers.beans.SecondReader;
 import org.larchmq.servers.beans.Selective;
+import org.larchmq.servers.beans.SelfContained;
 import org.larchmq.servers.beans.WildFlyDefinitions;
 
 /** What applications do with the adapter. These tests run inside the server, as a part of the application. */
@@ -51,6 +52,7 @@ class BeansIT {
                 Failing.class,
                 Impatient.class,
                 Selective.class,
+                SelfContained.class,
                 FirstReader.class,
                 SecondReader.class);
     }
@@ -102,7 +104,11 @@ class BeansIT {
     }
 
     private String receive(String queue, long millis) {
-        try (JMSContext context = server().broker().createContext()) {
+        return receive(server().broker(), queue, millis);
+    }
+
+    private static String receive(ConnectionFactory factory, String queue, long millis) {
+        try (JMSContext context = factory.createContext()) {
             return context.createConsumer(context.createQueue(queue)).receiveBody(String.class, millis);
         }
     }
@@ -119,12 +125,9 @@ class BeansIT {
     }
 
     /** Returns what others see now. */
-    private String receiveOutside(String queue) throws InterruptedException {
-        String[] received = new String[1];
-        Thread other = new Thread(() -> received[0] = receive(queue, SOON_MILLIS));
-        other.start();
-        other.join();
-        return received[0];
+    private String receiveOutside(String queue) throws NamingException {
+        ConnectionFactory plain = InitialContext.doLookup("jms/plain");
+        return receive(plain, queue, SOON_MILLIS);
     }
 
     @Test
@@ -157,6 +160,12 @@ class BeansIT {
             context.createProducer().send(queue, "hello");
         }
         assertEquals("hello", receive("defined", MILLIS));
+    }
+
+    @Test
+    void aBeanListensToWhatItsApplicationDefines() throws Exception {
+        send("defined", "hello", "blue");
+        assertEquals("self-contained", heard().next());
     }
 
     private void send(String queue, String text, String colour) {

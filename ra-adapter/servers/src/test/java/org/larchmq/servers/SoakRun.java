@@ -71,6 +71,7 @@ class SoakRun {
                 LOG.info("{} orders, {} refused; {}", accepted.size(), refused, last);
                 bed.broker().kill();
                 bed.broker().start();
+                awaitShipping(orders, "after-kill-" + minute);
             }
             clients.shutdown();
             assertThat(clients.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
@@ -80,6 +81,15 @@ class SoakRun {
             assertThat(last.connections).as("connections").isLessThan(first.connections + 5);
             assertThat(last.heapBytes).as("heap in use").isLessThan(first.heapBytes * 3 / 2);
         }
+    }
+
+    /** Fails when the pool or the beans have not come back. */
+    private void awaitShipping(OrderClient orders, String name) {
+        AtomicInteger attempts = new AtomicInteger();
+        await().atMost(PATIENCE).until(() -> orders.place(name + "-" + attempts.incrementAndGet()) == OK);
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(2))
+                .until(() -> orders.list().contains(name + "-" + attempts + " for ada: 1 shipped"));
     }
 
     private static void pause(Duration time) throws InterruptedException {

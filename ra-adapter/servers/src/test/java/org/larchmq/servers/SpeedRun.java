@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
@@ -112,9 +113,10 @@ class SpeedRun {
     }
 
     /** Returns messages a second. */
-    private double rate(String application, int messages, String text) throws IOException, InterruptedException {
-        URI start = URI.create("http://127.0.0.1:%d/%s/start?messages=%d&text=%s"
-                .formatted(bed.server().httpPort(), application, messages, text));
+    private double rate(String application, int messages, String text, int workMillis)
+            throws IOException, InterruptedException {
+        URI start = URI.create("http://127.0.0.1:%d/%s/start?messages=%d&text=%s&workMillis=%d"
+                .formatted(bed.server().httpPort(), application, messages, text, workMillis));
         HttpResponse<String> answer =
                 http.send(HttpRequest.newBuilder(start).build(), HttpResponse.BodyHandlers.ofString());
         if (answer.statusCode() != 200) throw new AssertionError(answer.body());
@@ -122,7 +124,7 @@ class SpeedRun {
     }
 
     /** Returns messages a second of as many consumers, each with a transacted session, in this process. */
-    private double rateOfConsumers(int consumers) throws Exception {
+    private double rateOfConsumers(int consumers, int workMillis) throws Exception {
         LarchConnectionFactory factory = new LarchConnectionFactory(bed.broker().url());
         ExecutorService threads = Executors.newFixedThreadPool(consumers);
         try (var connection = factory.createConnection()) {
@@ -140,7 +142,7 @@ class SpeedRun {
                 working.add(threads.submit(() -> {
                     begin.await();
                     // made now: their prefetch would hold all messages before the clock starts
-                    consume(session, session.createConsumer(queue), left);
+                    consume(session, session.createConsumer(queue), left, workMillis);
                     return null;
                 }));
             }
@@ -155,9 +157,11 @@ class SpeedRun {
         }
     }
 
-    private static void consume(Session session, MessageConsumer consumer, CountDownLatch left) throws JMSException {
+    private static void consume(Session session, MessageConsumer consumer, CountDownLatch left, int workMillis)
+            throws JMSException, InterruptedException {
         while (left.getCount() > 0) {
             if (consumer.receive(100) == null) continue;
+            TimeUnit.MILLISECONDS.sleep(workMillis);
             session.commit();
             left.countDown();
         }
@@ -175,8 +179,8 @@ class SpeedRun {
         double rate() throws Exception;
     }
 
-    private static void compare(String one, Round first, String other, Round second) throws Exception {
-        long warm = System.nanoTime() + WARM_UP.toNanos();
+    private static void compare(String one, Round first, String other, Round second, Duration warmUp) throws Exception {
+        long warm = System.nanoTime() + warmUp.toNanos();
         do {
             first.rate();
             second.rate();
@@ -195,7 +199,7 @@ class SpeedRun {
                 SERVER,
                 median(one, ours),
                 median(other, theirs),
-                "%.2f".formatted(ratios[ROUNDS / 2]));
+                "%.2f (%.2f to %.2f)".formatted(ratios[ROUNDS / 2], ratios[0], ratios[ROUNDS - 1]));
     }
 
     @Test
@@ -209,16 +213,22 @@ class SpeedRun {
     private void compareWith(String other, String adapter) throws Exception {
         String name = "with-" + adapter;
         deploy(application(name, adapter, 15));
-        compare("LarchMQ", () -> rate("ours", LOOP, "hello"), other, () -> rate(name, LOOP, "hello"));
+        compare("LarchMQ", () -> rate("ours", LOOP, "hello", 0), other, () -> rate(name, LOOP, "hello", 0), WARM_UP);
         bed.server().undeploy(name + ".war");
     }
 
     @Test
     void sixtyFourInstancesBesidePlainConsumers() throws Exception {
         deploy(application("many", "larchmq", 64));
-        compare(
-                "64 instances", () -> rate("many", MANY, ""),
-                "64 transacted consumers", () -> rateOfConsumers(64));
+        // without work the server's processor time decides; with work, whether all instances are kept busy
+        for (int workMillis : new int[] {0, 5}) {
+            compare(
+                    "64 instances, " + workMillis + " ms of work",
+                    () -> rate("many", MANY, "", workMillis),
+                    "64 transacted consumers",
+                    () -> rateOfConsumers(64, workMillis),
+                    workMillis == 0 ? WARM_UP : Duration.ZERO);
+        }
         bed.server().undeploy("many.war");
     }
 }

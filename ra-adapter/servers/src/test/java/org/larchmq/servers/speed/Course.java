@@ -9,10 +9,10 @@ import java.util.function.Supplier;
 @Singleton
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 public class Course {
-    private volatile Lap lap = new Lap(0);
+    private volatile Lap lap = new Lap(0, 0);
 
-    public Lap prepare(int messages) {
-        lap = new Lap(messages);
+    public Lap prepare(int messages, int workMillis) {
+        lap = new Lap(messages, workMillis);
         return lap;
     }
 

@@ -9,13 +9,20 @@ public final class Lap {
 
     private final CountDownLatch begin = new CountDownLatch(1);
     private final CountDownLatch left;
+    private final int workMillis;
 
-    Lap(int messages) {
+    Lap(int messages, int workMillis) {
+        this.workMillis = workMillis;
         left = new CountDownLatch(messages);
     }
 
     void awaitBegin() throws InterruptedException {
         begin.await(SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Waits as a bean does that calls another service. */
+    void work() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(workMillis);
     }
 
     void committed() {

@@ -48,6 +48,7 @@ public class Runner implements MessageListener {
             if (laps == null) laps = course.laps();
             Lap lap = laps.get();
             lap.awaitBegin();
+            lap.work();
             String text = message.getBody(String.class);
             if (!text.isEmpty()) moveOn(text);
             transaction.registerInterposedSynchronization(new Count(lap));

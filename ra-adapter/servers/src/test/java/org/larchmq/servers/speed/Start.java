@@ -15,7 +15,7 @@ import java.sql.Connection;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/** Sends messages to the beans, and answers how many nanoseconds they took: {@code ?messages=300&text=hello}. */
+/** Sends messages to the beans, and answers how many nanoseconds they took: {@code ?messages=300&text=hello&workMillis=0}. */
 @WebServlet("/start")
 public class Start extends HttpServlet {
     private static final long serialVersionUID = 1;
@@ -42,7 +42,7 @@ public class Start extends HttpServlet {
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS COURSE (TEXT VARCHAR(100))");
             int messages = Integer.parseInt(request.getParameter("messages"));
-            Lap lap = course.prepare(messages);
+            Lap lap = course.prepare(messages, Integer.parseInt(request.getParameter("workMillis")));
             for (int left = messages; left > 0; left -= AT_ONCE) {
                 send(Math.min(left, AT_ONCE), request.getParameter("text"));
             }
