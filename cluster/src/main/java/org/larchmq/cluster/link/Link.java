@@ -149,6 +149,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         ByteWriter out = new ByteWriter(256);
         refusal.encode(out);
         context.writeAndFlush(frame(FrameType.REFUSED, out.toByteBuffer())).addListener(ChannelFutureListener.CLOSE);
+        context.executor().schedule(this::close, SILENCE_MILLIS, TimeUnit.MILLISECONDS); // it may never read
     }
 
     void close() {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -60,6 +63,26 @@ class LinkFuzzTest {
         second.finishAndReleaseAll();
         connect(links, copy);
         assertThat(links.cards()).containsExactly(copy);
+        links.close();
+    }
+
+    @Test
+    void aRefusedMemberThatReadsNothingIsCutOff() {
+        Links links = new Links(new EmbeddedChannel().eventLoop(), new Welcoming(), failure -> {});
+        connect(links, CARD);
+        EmbeddedChannel deaf = connect(links, CARD);
+        deaf.pipeline().remove("silence"); // it goes on sending
+        deaf.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {
+                // its window is full
+            }
+        });
+        deaf.writeInbound(Unpooled.wrappedBuffer(
+                introduce(card("127.0.0.1:2"), new ByteWriter(256)).toByteBuffer()));
+        deaf.advanceTimeBy(5, TimeUnit.SECONDS);
+        deaf.runPendingTasks();
+        assertThat(deaf.isOpen()).isFalse();
         links.close();
     }
 
