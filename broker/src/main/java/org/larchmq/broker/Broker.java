@@ -305,8 +305,12 @@ public final class Broker implements AutoCloseable {
 
     private void endShard(RuntimeException cause) {
         ShardRuntime running = runtime;
+        // a request may report damage after its leader has begun to rebuild
+        boolean isRebuilt = member != null
+                && cause instanceof StoreException known
+                && known.error().isRebuildable();
         if (running != null) running.shard().fail(cause);
-        else failure.completeExceptionally(cause);
+        else if (!isRebuilt) host.failed(cause);
     }
 
     /** Memory outside of the heap that this process may take, in bytes: {@code -XX:MaxDirectMemorySize}. */

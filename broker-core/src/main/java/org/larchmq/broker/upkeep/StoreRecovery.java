@@ -89,7 +89,7 @@ public final class StoreRecovery {
             state.verifyQueues();
             return state;
         } catch (StoreException e) {
-            if (e.error() != StoreError.DAMAGED_CATALOG && e.error() != StoreError.DAMAGED_QUEUE_FILE) throw e;
+            if (!e.error().isRebuildable()) throw e;
             discard(catalog, e);
             return null;
         }

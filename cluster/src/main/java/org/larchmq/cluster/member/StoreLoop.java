@@ -2,7 +2,6 @@ package org.larchmq.cluster.member;
 
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.shard.Host;
-import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,7 @@ final class StoreLoop implements ShardLoop {
         try {
             task.run();
         } catch (StoreException e) {
-            if (!isRebuildable(e)) throw e;
+            if (!e.error().isRebuildable()) throw e;
             rebuild(e);
         }
     }
@@ -46,7 +45,7 @@ final class StoreLoop implements ShardLoop {
     Host shielding(Host host) {
         return cause -> {
             hasShardFailed = true;
-            if (cause instanceof StoreException known && isRebuildable(known)) rebuild(known);
+            if (cause instanceof StoreException known && known.error().isRebuildable()) rebuild(known);
             else host.failed(cause);
         };
     }
@@ -54,10 +53,6 @@ final class StoreLoop implements ShardLoop {
     /** Whether the shard has failed, after which its log refuses all work. */
     boolean hasShardFailed() {
         return hasShardFailed;
-    }
-
-    private static boolean isRebuildable(StoreException damage) {
-        return damage.error() == StoreError.DAMAGED_CATALOG || damage.error() == StoreError.DAMAGED_QUEUE_FILE;
     }
 
     private void rebuild(StoreException damage) {

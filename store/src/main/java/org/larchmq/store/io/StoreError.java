@@ -66,6 +66,11 @@ public enum StoreError {
         return this == DISK_FULL || this == TOO_MANY_OPEN_FILES;
     }
 
+    /** Whether the damage is in a file that is derived from the log, so that opening the store again mends it. */
+    public boolean isRebuildable() {
+        return this == DAMAGED_CATALOG || this == DAMAGED_QUEUE_FILE;
+    }
+
     /** The reason, in one clause. */
     public String cause() {
         return cause;
