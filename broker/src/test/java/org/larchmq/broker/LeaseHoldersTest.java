@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,8 @@ class LeaseHoldersTest {
     private void sendAway(RawClient client) throws IOException {
         broker.endpoint().serve(new Serving.Elsewhere(5, NEXT));
         client.read(FrameType.REDIRECT);
+        CompletableFuture.runAsync(() -> {}, broker.endpoint()::afterOthersOnShard)
+                .join(); // all are sent away then
     }
 
     private void awaitNoHolder() throws InterruptedException {
@@ -64,6 +67,9 @@ class LeaseHoldersTest {
         try (RawClient client = clientOfLeader(LONG_LEASE_MILLIS)) {
             takeLease(client);
             EndpointTest.holdOne(client, "orders");
+            assertThat(broker.endpoint().hasLeaseHolders())
+                    .as("before it is sent away")
+                    .isTrue();
             sendAway(client);
             try (RawClient later = new RawClient(broker.port())) { // the broker closes this one, which came afterwards
                 later.hello("", "", "");

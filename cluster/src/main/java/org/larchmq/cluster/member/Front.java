@@ -13,8 +13,8 @@ public interface Front extends Host {
     void follow(Standing standing);
 
     /**
-     * Whether a client that {@link #follow} has sent away may still hand over messages that it was sent ahead. That ends when the
-     * client closes its connection, and after a lease at the latest.
+     * Whether a client may still hand over messages that it was sent ahead. That is so while clients are served. After {@link
+     * #follow} it ends when they have closed their connections, and after a lease at the latest.
      */
     boolean hasLeaseHolders();
 

@@ -170,7 +170,8 @@ public final class Member implements Exchange, Life.Listener {
 
     private Quorum nextQuorum(StoreLog log) {
         if (life != null) return new Quorum(life.quorum(), log, now());
-        return new Quorum(membership.identity(), log, membership, links, place.randomness()::nextLong, now());
+        var outbox = new HandOverGate(links, front, place.loop());
+        return new Quorum(membership.identity(), log, membership, outbox, place.randomness()::nextLong, now());
     }
 
     @Override

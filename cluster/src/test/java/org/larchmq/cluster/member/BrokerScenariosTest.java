@@ -235,6 +235,30 @@ class BrokerScenariosTest {
     }
 
     @Test
+    void theSuccessorOfAHangingLeaderWaitsForItsClients() {
+        BrokerSimulation.quietly(() -> {
+            BrokerStory story = new BrokerStory();
+            story.sendAndWait(3, 10, true);
+            SimulatedMember first = story.leader.member;
+            first.hasLeaseHolders = true;
+            first.machine.hang(50); // a slow disk is flushed beside the loop from then on
+            story.sendAndWait(1, 10, true);
+            first.machine.hang(6_000);
+            story.send(10, true);
+            story.cluster.runUntil("the leader gives way", 5_000, first.life()::isOver);
+            story.cluster.run(500);
+            assertThat(story.cluster.serving())
+                    .as("who serves while a lease runs")
+                    .isNull();
+            first.hasLeaseHolders = false;
+            story.cluster.runUntil("the successor serves", 300, () -> story.cluster.serving() != null);
+            story.connect();
+            story.requireAllThatWasConfirmed();
+            story.end();
+        });
+    }
+
+    @Test
     void aReplicaWhoseMachineStoppedElectsNobody() throws IOException {
         guards(BrokerMutant.FORGETS_THAT_THE_MACHINE_STOPPED, "lacks committed entries", "loseAPageCache");
     }

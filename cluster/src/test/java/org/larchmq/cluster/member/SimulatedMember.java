@@ -175,7 +175,7 @@ final class SimulatedMember implements Life.Listener, Front {
 
     private Quorum quorum(Quorum earlier, StoreLog log) {
         if (earlier != null) return new Quorum(earlier, log, machine.nanoTime());
-        Outbox outbox = envelope -> cluster.send(this, envelope);
+        Outbox outbox = new HandOverGate(envelope -> cluster.send(this, envelope), this, place.loop());
         return new Quorum(membership.identity(), log, membership, outbox, cluster.random::nextLong, machine.nanoTime());
     }
 

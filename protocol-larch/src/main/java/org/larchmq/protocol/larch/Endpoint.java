@@ -149,9 +149,9 @@ public final class Endpoint implements AutoCloseable {
         });
     }
 
-    /** Whether a client that {@link #serve} has sent away may still hand over messages that it was sent ahead. */
+    /** Whether clients are served, or one that {@link #serve} has sent away may still hand over prefetched messages. */
     public boolean hasLeaseHolders() {
-        return leaseHolders.isAnyLeft();
+        return reception.serving() instanceof Serving.Here || leaseHolders.isAnyLeft();
     }
 
     LeaseHolders leaseHolders() {

@@ -15,7 +15,7 @@ final class Reception {
     private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Map<ConnectionHandler, Waiting> waiting = new LinkedHashMap<>();
-    private Serving serving = new Serving.Nobody("the broker is starting");
+    private volatile Serving serving = new Serving.Nobody("the broker is starting");
 
     private record Waiting(Handshake login, long sinceNanos) {}
 
