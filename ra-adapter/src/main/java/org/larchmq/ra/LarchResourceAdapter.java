@@ -150,10 +150,11 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     public XAResource[] getXAResources(ActivationSpec[] specs) throws ResourceException {
         Set<Login> logins = new LinkedHashSet<>();
         ResourceException unknown = null;
-        for (ActivationSpec spec : specs) {
-            ChosenBroker broker = own(spec).broker(this);
+        Set<ChosenBroker> brokers = new LinkedHashSet<>();
+        for (ActivationSpec spec : specs) brokers.addAll(asActivated(own(spec).broker(this)));
+        for (ChosenBroker broker : brokers) {
             try {
-                for (ChosenBroker each : asActivated(broker)) logins.add(each.login());
+                logins.add(broker.login());
             } catch (NamingException e) {
                 String text = "The transactions of a message-driven bean cannot be recovered until " + broker
                         + " is deployed: " + e.getMessage();

@@ -130,6 +130,11 @@ class ActivationTest {
 
     @Test
     void recoveryFindsTheConnectionFactoryOfAnApplication() throws Exception {
+        for (int i = 0; i < 10; i++) { // beans of other applications, which lack the name
+            LarchActivationSpec broken = of("jms/in");
+            broken.setConnectionFactoryLookup("java:app/jms/broker");
+            assertThat(activate(broken, hearing)).contains("LMQ702");
+        }
         listen(throughFactory("java:app/jms/broker"));
         ActivationSpec[] fromTheLog = {throughFactory("java:app/jms/broker")};
         FutureTask<XAResource[]> recovery = new FutureTask<>(() -> adapter.getXAResources(fromTheLog));

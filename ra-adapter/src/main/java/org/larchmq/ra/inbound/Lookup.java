@@ -14,28 +14,25 @@ public final class Lookup {
     private static final Logger LOG = System.getLogger(Lookup.class.getName());
 
     private final String name;
-    private final Object ofApplication; // null: looked up at each use
+    private final boolean isOfApplication;
+    private volatile Object kept; // null: looked up at the next use
 
     /** Looks the name up in the calling thread, if it belongs to an application. */
     public Lookup(String name) {
         this.name = name;
-        boolean isOfApplication =
-                Stream.of("java:app/", "java:module/", "java:comp/").anyMatch(name::startsWith);
-        ofApplication = isOfApplication ? findOrNull(name) : null;
-    }
-
-    private static Object findOrNull(String name) {
+        isOfApplication = Stream.of("java:app/", "java:module/", "java:comp/").anyMatch(name::startsWith);
         try {
-            return InitialContext.doLookup(name);
+            if (isOfApplication) find();
         } catch (NamingException e) {
             LOG.log(Level.DEBUG, name + " is not bound yet, and is looked up again when it is needed", e);
-            return null;
         }
     }
 
     /** Returns the object of this name. @throws NamingException when there is none now */
     public Object find() throws NamingException {
-        return ofApplication != null ? ofApplication : InitialContext.doLookup(name);
+        Object found = kept != null ? kept : InitialContext.doLookup(name);
+        if (isOfApplication) kept = found;
+        return found;
     }
 
     /** Returns the name. */
