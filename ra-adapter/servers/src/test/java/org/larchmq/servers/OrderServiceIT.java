@@ -57,7 +57,12 @@ class OrderServiceIT {
         placeAndAwaitShipping(orders, "restart-1");
         bed.broker().kill();
         assertThat(orders.place("restart-2")).as("an order without a broker").isNotEqualTo(OK);
+        assertThat(orders.placeQuickly("restart-2"))
+                .as("a quick order without a broker")
+                .isNotEqualTo(OK);
         bed.broker().start();
+        await().atMost(PATIENCE).until(() -> orders.placeQuickly("restart-4") == OK);
+        await().atMost(PATIENCE).until(() -> orders.list().contains("restart-4 for ada: 1 shipped"));
         await().atMost(PATIENCE).until(() -> orders.place("restart-3") == OK);
         await().atMost(PATIENCE).until(() -> orders.list().contains("restart-3 for ada: 1 shipped"));
         assertThat(orders.list()).doesNotContain("restart-2");

@@ -97,7 +97,7 @@ public class QuickShop implements LocalTransactionListener {
 
     private synchronized void connect() throws JMSException {
         if (broker != null) return;
-        Connection made = new LarchConnectionFactory("failover:(" + BROKER + ")").createConnection();
+        Connection made = new LarchConnectionFactory("failover:(" + BROKER + ")?timeout=5000").createConnection();
         producer = LarchExtensions.of(made).transactional("shop", listener);
         broker = made;
     }
