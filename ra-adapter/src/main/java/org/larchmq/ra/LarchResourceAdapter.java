@@ -21,6 +21,8 @@ import java.util.Set;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
 import org.larchmq.jms.LarchXAConnectionFactory;
+import org.larchmq.ra.glassfish.OneTimeRecovery;
+import org.larchmq.ra.glassfish.RepeatedDecisions;
 import org.larchmq.ra.inbound.EndpointActivation;
 import org.larchmq.ra.inbound.Server;
 
@@ -164,8 +166,12 @@ public final class LarchResourceAdapter implements ResourceAdapter {
         }
         if (logins.isEmpty() && unknown != null) throw unknown;
         List<XAResource> resources = new ArrayList<>();
-        for (Login one : logins) resources.addAll(one.factory(family).createRecoveryResources());
-        return resources.toArray(XAResource[]::new);
+        for (Login one : logins) {
+            LarchXAConnectionFactory factory = one.factory(family);
+            OneTimeRecovery.awaitBroker(factory);
+            resources.addAll(factory.createRecoveryResources());
+        }
+        return resources.stream().map(RepeatedDecisions::new).toArray(XAResource[]::new);
     }
 
     /** Returns the broker as active beans have found it: the thread that recovers does not see the names of applications. */

@@ -16,13 +16,13 @@ import org.larchmq.servers.process.TestBed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Kills the server while the broker has prepared a branch. */
+/** Kills the server, the broker or both while the broker has prepared a branch. */
 final class Crash {
     /** {@code -Dkills=10} repeats each test. */
     static final int KILLS = Integer.getInteger("kills", 1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Crash.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Crash() {}
 
@@ -33,14 +33,44 @@ final class Crash {
      */
     static void during(TestBed bed, OrderClient orders, String order, FrameGate.Moment moment, int branch)
             throws Exception {
+        killServer(bed, orders, order, moment, branch);
+        bed.server().start();
+    }
+
+    /** Kills the broker too, after the server's decision, and starts it only when the server has tried to recover without it. */
+    static void ofBoth(TestBed bed, OrderClient orders, String order, int branch) throws Exception {
+        killServer(bed, orders, order, FrameGate.Moment.DECIDED, branch);
+        bed.broker().kill();
+        bed.server().start();
+        await().atMost(PATIENCE).until(bed.server()::hasMissedTheBroker);
+        bed.broker().start();
+    }
+
+    private static void killServer(TestBed bed, OrderClient orders, String order, FrameGate.Moment moment, int branch)
+            throws Exception {
+        CompletableFuture<Integer> placed = placeUntil(bed, orders, order, moment, branch);
+        bed.server().kill();
+        placed.exceptionally(e -> 0)
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS); // the server has died before its answer
+    }
+
+    /** Kills and restarts only the broker. */
+    static void ofBroker(TestBed bed, OrderClient orders, String order, FrameGate.Moment moment, int branch)
+            throws Exception {
+        CompletableFuture<Integer> placed = placeUntil(bed, orders, order, moment, branch);
+        bed.broker().kill();
+        bed.broker().start();
+        placed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static CompletableFuture<Integer> placeUntil(
+            TestBed bed, OrderClient orders, String order, FrameGate.Moment moment, int branch)
+            throws InterruptedException {
         CountDownLatch stopped = bed.gate().stopAt(moment, branch);
         CompletableFuture<Integer> placed = CompletableFuture.supplyAsync(() -> orders.place(order));
         assertThat(stopped.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         await().atMost(PATIENCE).until(() -> inDoubt(bed) == 1);
-        bed.server().kill();
-        placed.exceptionally(e -> 0)
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS); // the server has died before its answer
-        bed.server().start();
+        return placed;
     }
 
     /** Waits until nothing is in doubt any more, and says how long it took since the server runs. */

@@ -1,6 +1,8 @@
 package org.larchmq.servers;
 
+import static java.net.HttpURLConnection.HTTP_OK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.larchmq.servers.process.FrameGate.Moment.DECIDED;
 import static org.larchmq.servers.process.FrameGate.Moment.PREPARED;
 
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.larchmq.servers.process.FrameGate;
 import org.larchmq.servers.process.TestBed;
 
-/** A server that dies while the transaction of a message-driven bean commits. */
+/** A server or broker that dies while the transaction of a message-driven bean commits. */
 @ExtendWith(ArquillianExtension.class)
 @RunAsClient
 class ReceiverRecoveryIT {
@@ -41,6 +43,31 @@ class ReceiverRecoveryIT {
     @Test
     void anOrderIsShippedOnceWhenTheServerHadDecided() throws Exception {
         placeAndKill("decided", DECIDED);
+    }
+
+    @Test
+    void anOrderIsShippedOnceWhenTheBrokerStartsAfterTheServer() throws Exception {
+        OrderClient orders = new OrderClient(bed.server());
+        Crash.ofBoth(bed, orders, "both", 2);
+        checkShippedOnce(orders, "both");
+    }
+
+    @Test
+    void anOrderIsShippedOnceWhenTheBrokerDiesInTheCommit() throws Exception {
+        OrderClient orders = new OrderClient(bed.server());
+        for (FrameGate.Moment moment : FrameGate.Moment.values()) {
+            Crash.ofBroker(bed, orders, "broker-" + moment, moment, 2);
+            checkShippedOnce(orders, "broker-" + moment);
+        }
+    }
+
+    private void checkShippedOnce(OrderClient orders, String order) {
+        Crash.awaitRecovery(bed, () -> orders.isThere() && Crash.inDoubt(bed) == 0);
+        await().atMost(Crash.PATIENCE).until(() -> orders.place(order + "-next") == HTTP_OK);
+        // the next order has the same key, so it would come after a second delivery
+        await().atMost(Crash.PATIENCE)
+                .until(() -> orders.list().contains(order + "-next for ada: 1 shipped") && Crash.inDoubt(bed) == 0);
+        assertThat(orders.list()).contains(order + " for ada: 1 shipped");
     }
 
     @Test

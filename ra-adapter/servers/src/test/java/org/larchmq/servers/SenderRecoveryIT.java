@@ -18,7 +18,7 @@ import org.larchmq.servers.process.FrameGate;
 import org.larchmq.servers.process.TestBed;
 
 /**
- * A server that dies while a transaction commits that sends a message. The application has no message-driven bean, whose
+ * A server or broker that dies while a transaction commits that sends a message. The application has no message-driven bean, whose
  * recovery could complete it, too.
  */
 @ExtendWith(ArquillianExtension.class)
@@ -56,6 +56,29 @@ class SenderRecoveryIT {
                 assertThat(warehouse.receiveBody(String.class, MILLIS)).isEqualTo("sent-" + i);
             }
             assertThat(warehouse.receive(SOON_MILLIS)).isNull();
+        }
+    }
+
+    @Test
+    void anOrderIsSentWhenTheBrokerStartsAfterTheServer() throws Exception {
+        OrderClient orders = new OrderClient(bed.server());
+        Crash.ofBoth(bed, orders, "late", 1);
+        checkSent(orders, "late");
+    }
+
+    @Test
+    void anOrderIsSentWhenTheBrokerDiesInTheCommit() throws Exception {
+        OrderClient orders = new OrderClient(bed.server());
+        Crash.ofBroker(bed, orders, "broker", DECIDED, 1);
+        checkSent(orders, "broker");
+    }
+
+    private void checkSent(OrderClient orders, String order) {
+        Crash.awaitRecovery(bed, () -> orders.isThere() && Crash.inDoubt(bed) == 0);
+        assertThat(orders.list()).contains(order + " for ada");
+        try (JMSContext context = new LarchConnectionFactory(bed.broker().url()).createContext()) {
+            assertThat(context.createConsumer(context.createQueue("orders")).receiveBody(String.class, MILLIS))
+                    .isEqualTo(order);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.larchmq.jms.spi.LendingConsumer;
+import org.larchmq.ra.glassfish.RepeatedDecisions;
 
 /** The sessions of an activation, each with an endpoint. One that is free gets the next message. Safe from any thread. */
 final class EndpointPool implements ServerSessionPool {
@@ -35,7 +36,12 @@ final class EndpointPool implements ServerSessionPool {
             if (isTransacted) {
                 XASession xa = connection.createXASession();
                 session = new EndpointSession(
-                        pool, endpoints, xa, xa.getXAResource(), subscription.redelivering(), server);
+                        pool,
+                        endpoints,
+                        xa,
+                        new RepeatedDecisions(xa.getXAResource()),
+                        subscription.redelivering(),
+                        server);
             } else {
                 session = new EndpointSession(
                         pool,

@@ -21,6 +21,7 @@ import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
 import org.larchmq.jms.spi.ReusableConnection;
 import org.larchmq.ra.Login;
+import org.larchmq.ra.glassfish.RepeatedDecisions;
 
 /**
  * A connection to the broker that a server pools, with one session. The session works for the transaction that the server
@@ -43,8 +44,8 @@ final class LarchManagedConnection implements ManagedConnection {
         this.clientId = clientId;
         this.connection = connection;
         this.session = session;
-        resource = session.getXAResource();
-        local = new LocalBranch(resource);
+        resource = new RepeatedDecisions(session.getXAResource());
+        local = new LocalBranch(session.getXAResource());
     }
 
     /**

@@ -18,6 +18,7 @@ import javax.security.auth.Subject;
 import org.larchmq.jms.LarchXAConnectionFactory;
 import org.larchmq.ra.LarchResourceAdapter;
 import org.larchmq.ra.Login;
+import org.larchmq.ra.glassfish.OneTimeRecovery;
 
 /**
  * Makes the connections that a server pools. Its properties go before those of the resource adapter; the credentials that
@@ -137,6 +138,7 @@ public class LarchManagedConnectionFactory
             if (factory.getStartupMaxReconnectAttempts() < 0) { // a thread of the server must not wait for minutes
                 factory.setStartupMaxReconnectAttempts(FURTHER_CONNECT_ATTEMPTS);
             }
+            OneTimeRecovery.awaitBroker(factory);
             return LarchManagedConnection.over(as, id, factory.createXAConnection());
         } catch (JMSException | IllegalArgumentException e) {
             throw new ResourceException("there is no connection to " + as.address() + ": " + e.getMessage(), e);

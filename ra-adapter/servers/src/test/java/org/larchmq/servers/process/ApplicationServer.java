@@ -92,6 +92,13 @@ public abstract class ApplicationServer implements AutoCloseable {
     /** What the server says when applications can be used. */
     abstract String ready();
 
+    /** Whether the server has tried to recover without its broker since its last start. */
+    public abstract boolean hasMissedTheBroker();
+
+    String logSinceStart() {
+        return ChildProcess.text(directory.resolve("log-" + starts + ".txt"));
+    }
+
     public abstract int httpPort();
 
     /** Where applications are copied to. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** GlassFish with a domain of its own. */
 final class GlassFish extends ApplicationServer {
@@ -59,6 +60,11 @@ final class GlassFish extends ApplicationServer {
     @Override
     String ready() {
         return "startup time";
+    }
+
+    @Override
+    public boolean hasMissedTheBroker() {
+        return Stream.of("LMQ704", "RAR5005").anyMatch(logSinceStart()::contains);
     }
 
     @Override

@@ -35,6 +35,13 @@ final class OpenLiberty extends ApplicationServer {
     }
 
     @Override
+    public boolean hasMissedTheBroker() {
+        return ChildProcess.text(server.resolve("logs/messages.log"))
+                .lines()
+                .anyMatch(line -> line.contains("no connection to the broker") && !line.contains(" org.larchmq."));
+    }
+
+    @Override
     public int httpPort() {
         return firstPort + 80;
     }

@@ -45,6 +45,11 @@ final class WildFly extends ApplicationServer {
     }
 
     @Override
+    public boolean hasMissedTheBroker() {
+        return logSinceStart().contains("IJ000906");
+    }
+
+    @Override
     public int httpPort() {
         return USUAL_HTTP_PORT + firstPort;
     }
