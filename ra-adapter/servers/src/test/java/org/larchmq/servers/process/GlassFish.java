@@ -35,6 +35,9 @@ final class GlassFish extends ApplicationServer {
                         "--nopassword=true",
                         "it"),
                 directory.resolve("create-domain.txt"));
+        // the tests read the console; started as here, GlassFish keeps the records for server.log in its heap
+        Path logging = domain.resolve("config/logging.properties");
+        write(logging, ChildProcess.text(logging).replace("org.glassfish.main.jul.handler.GlassFishLogHandler,", ""));
         copyH2(domain.resolve("lib/h2.jar"));
         start();
         Path script = directory.resolve("glassfish.asadmin");
