@@ -144,7 +144,8 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     }
 
     /**
-     * Returns what recovers the transactions of message-driven beans; it connects when it is used.
+     * Returns what recovers the transactions of message-driven beans; it connects when it is used. A call by GlassFish's
+     * recovery first waits for the broker; see {@link OneTimeRecovery}.
      *
      * @throws ResourceException when the broker of no bean is known yet; an empty answer would say that nothing is in doubt
      */
