@@ -7,17 +7,18 @@ import java.nio.ByteBuffer;
  * until newer ones need the room. Owner thread only.
  */
 final class TailMemory {
-    private static final int CHUNKS = 8;
+    private static final int FEWEST_CHUNKS = 8;
     private static final int LARGEST_CHUNK_BYTES = 4 << 20;
 
     private final int chunkBytes;
-    private final Chunk[] chunks = new Chunk[CHUNKS];
+    private final Chunk[] chunks;
     private int count;
     private int firstUnwritten;
     private Chunk retired; // not used again at once: a view of it may still be in use
 
     TailMemory(int tailMemoryBytes) {
-        this.chunkBytes = Math.min(LARGEST_CHUNK_BYTES, Math.max(512, tailMemoryBytes / CHUNKS));
+        this.chunkBytes = Math.min(LARGEST_CHUNK_BYTES, Math.max(512, tailMemoryBytes / FEWEST_CHUNKS));
+        this.chunks = new Chunk[Math.max(FEWEST_CHUNKS, tailMemoryBytes / chunkBytes)];
     }
 
     /** Holds entries of one segment that follow each other without a gap. */
@@ -131,6 +132,7 @@ final class TailMemory {
     }
 
     private Chunk find(long offset) {
+        if (count == 0 || offset < chunks[0].baseOffset) return null; // a backlog asks for each of its entries
         for (int i = count - 1; i >= 0; i--) {
             Chunk chunk = chunks[i];
             if (offset >= chunk.baseOffset) return offset < chunk.baseOffset + chunk.usedBytes ? chunk : null;
@@ -149,7 +151,7 @@ final class TailMemory {
 
     private Chunk newChunk(Segment segment, long offset, int bytes) {
         Chunk chunk;
-        if (count < CHUNKS) {
+        if (count < chunks.length) {
             chunk = new Chunk(Math.max(chunkBytes, bytes));
         } else {
             Chunk oldest = chunks[0];

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.larchmq.store.io.MemoryDisk;
 import org.larchmq.store.io.RecordingDisk;
 import org.larchmq.store.io.SimulatedDisk;
 
 class TailMemoryTest {
-    private final RecordingDisk disk = new RecordingDisk(new SimulatedDisk(1));
+    private RecordingDisk disk = new RecordingDisk(new SimulatedDisk(1));
 
     @Test
     void whatIsAppendedTogetherIsWrittenWithOneCall() {
@@ -36,6 +37,18 @@ class TailMemoryTest {
         for (int i = 0; i < 300; i++) {
             assertThat(log.read(offsets.get(i), 140).getLong()).isEqualTo(i);
         }
+    }
+
+    @Test
+    void aTailLargerThanTheDefaultIsKeptInFull() {
+        disk = new RecordingDisk(new MemoryDisk(256 << 20)); // a simulated one takes seconds for so much
+        CommitLog log = open(64 << 20, 48 << 20);
+        long first = LogFixture.append(log, 7, 100);
+        while (log.endOffset() < 40 << 20) LogFixture.append(log, 8, 60_000);
+        LogFixture.flush(log);
+        disk.refuse("read", org.larchmq.store.io.StoreError.IO_ERROR);
+
+        assertThat(log.read(first, 140).getLong()).isEqualTo(7);
     }
 
     /** Small, large and very large entries, read back at random while chunks come and go. */
