@@ -36,6 +36,10 @@ public final class ConsumeQueue {
     private long tailOffset; // queueOffset of the first row of the tail
     private ByteBuffer tail = ByteBuffer.allocate(FIRST_TAIL_ROWS * PageFormat.ROW_BYTES);
     private int tailRows;
+    /** The last answer of {@link #minPhysicalOffsetFrom}; null when rows have changed since. */
+    private Minimum known;
+
+    private record Minimum(long fromOffset, long endOffset, long physicalOffset) {}
 
     ConsumeQueue(long queueId, Pages pages) {
         this.queueId = queueId;
@@ -83,6 +87,7 @@ public final class ConsumeQueue {
      */
     public void update(long queueOffset, long newPhysicalOffset) {
         if (!hasRow(queueOffset)) throw noRow(queueOffset);
+        known = null;
         if (queueOffset >= tailOffset) {
             int at = (int) (queueOffset - tailOffset) * PageFormat.ROW_BYTES;
             tail.putLong(at + PageFormat.PHYSICAL_OFFSET, newPhysicalOffset);
@@ -102,6 +107,14 @@ public final class ConsumeQueue {
      */
     public long minPhysicalOffsetFrom(long queueOffset) {
         long from = Math.max(queueOffset, startOffset);
+        // each checkpoint asks every queue, and one that stands still must not cost it a page read
+        if (known == null || known.fromOffset != from || known.endOffset != endOffset()) {
+            known = new Minimum(from, endOffset(), findMinimum(from));
+        }
+        return known.physicalOffset;
+    }
+
+    private long findMinimum(long from) {
         long min = NOWHERE;
         for (int page = index.atOrAfter(from); page < index.count(); page++) {
             long ofPage = index.minimum(page);
@@ -166,6 +179,7 @@ public final class ConsumeQueue {
      * @throws org.larchmq.store.io.StoreException IO_ERROR, DAMAGED_QUEUE_FILE
      */
     public long forgetUnneeded(long physicalOffset, long queueOffset, LongUnaryOperator nextNeeded) {
+        known = null;
         int first = index.atOrAfter(Math.max(queueOffset, startOffset));
         int page = first;
         for (int looked = 0; page < index.count() && looked < PAGES_FORGOTTEN_AT_ONCE; page++) {
@@ -220,6 +234,7 @@ public final class ConsumeQueue {
         if (queueOffset < 0) throw new IllegalArgumentException("queueOffset must not be negative: " + queueOffset);
         releaseBefore(endOffset());
         startOffset = tailOffset = queueOffset;
+        known = null;
     }
 
     /** Encodes everything but the full pages, for a checkpoint; see {@link ConsumeQueueStore#restore}. */
@@ -243,6 +258,7 @@ public final class ConsumeQueue {
 
     /** Takes over a snapshot. @throws IllegalArgumentException when it is not one of this queue */
     void restore(byte[] snapshot) {
+        known = null;
         ByteBuffer in = ByteBuffer.wrap(snapshot);
         int pageCount;
         try {

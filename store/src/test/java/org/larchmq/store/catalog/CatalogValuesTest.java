@@ -3,6 +3,7 @@ package org.larchmq.store.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -20,6 +21,21 @@ class CatalogValuesTest {
             assertThatThrownBy(() -> new CatalogKey(section, 1)).isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> new CatalogKey(null, 1)).isInstanceOf(NullPointerException.class);
+    }
+
+    /** Immutable maps probe linearly, so a long run of taken slots makes copying them quadratic. */
+    @Test
+    void consecutiveIdsDoNotCrowdAHashTable() {
+        int slots = 200_000;
+        BitSet taken = new BitSet(slots);
+        for (int id = 0; id < slots / 2; id++) taken.set(Math.floorMod(new CatalogKey("queue", id).hashCode(), slots));
+
+        assertThat(taken.cardinality()).isGreaterThan(slots / 3);
+        assertThat(taken.stream()
+                        .map(slot -> taken.nextClearBit(slot) - slot)
+                        .max()
+                        .orElseThrow())
+                .isLessThan(50);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.larchmq.store.io.DiskWrapper;
+import org.larchmq.store.io.RecordingDisk;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
@@ -43,6 +44,41 @@ class ConsumeQueueTest {
         }
         assertThat(disk.paths()).isEmpty();
         assertThat(queues.get(77).snapshot()).hasSize(36 + 100 * 20);
+    }
+
+    @Test
+    void queuesThatStandStillNameTheirOldestEntryWithoutTheDisk() {
+        RecordingDisk watched = new RecordingDisk(new SimulatedDisk(1));
+        ConsumeQueueStore small = new ConsumeQueueStore(watched, "queues", 64, 8);
+        List<ConsumeQueue> queues = new ArrayList<>();
+        for (int id = 0; id < 100; id++) {
+            ConsumeQueue queue = small.create(id);
+            for (int i = 0; i < 300; i++) queue.append(1000 + i, 10, 0, 0);
+            queue.minPhysicalOffsetFrom(5);
+            queues.add(queue);
+        }
+        watched.refuse("read", StoreError.IO_ERROR);
+
+        for (ConsumeQueue queue : queues)
+            assertThat(queue.minPhysicalOffsetFrom(5)).isEqualTo(1005);
+    }
+
+    @Test
+    void theOldestEntryFollowsEveryKindOfChange() {
+        ConsumeQueue queue = store.create(1);
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(Long.MAX_VALUE);
+        for (int i = 0; i < 4; i++) queue.append(100 + i, 10, 0, 0);
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(100);
+        queue.update(0, 500);
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(101);
+        queue.forgetUnneeded(1000, 0, from -> Math.max(from, 2));
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(102);
+        queue.releaseBefore(3);
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(103);
+        queue.delete();
+        queue.startAt(3);
+        queue.append(50, 10, 0, 0);
+        assertThat(queue.minPhysicalOffsetFrom(0)).isEqualTo(50);
     }
 
     @Test
