@@ -17,7 +17,7 @@ import java.util.HexFormat;
  *
  * As text: formatId, globalId and qualifier in hexadecimal digits, joined by colons.
  */
-public final class BranchId {
+public final class BranchId implements Comparable<BranchId> {
     /** Longest globalId and longest qualifier. */
     public static final int MAX_PART_BYTES = 64;
 
@@ -99,6 +99,14 @@ public final class BranchId {
 
     private static IllegalArgumentException notAnId(String text, String why, Throwable cause) {
         return new IllegalArgumentException("'" + text + "' is not a branch id: " + why, cause);
+    }
+
+    /** Orders by the parts. Keeps a hash map fast when a client chooses ids that collide. */
+    @Override
+    public int compareTo(BranchId other) {
+        if (formatId != other.formatId) return Integer.compare(formatId, other.formatId);
+        int byGlobalId = Arrays.compareUnsigned(globalId, other.globalId);
+        return byGlobalId != 0 ? byGlobalId : Arrays.compareUnsigned(qualifier, other.qualifier);
     }
 
     @Override

@@ -39,6 +39,18 @@ class BranchIdTest {
     }
 
     @Test
+    void idsWithOneHashAreToldApartByTheirOrder() {
+        BranchId first = BranchId.parse("1:4161:4161");
+        for (String colliding : new String[] {"1:4242:4161", "1:4161:4242", "32:4161:4160"}) {
+            BranchId later = BranchId.parse(colliding);
+            assertEquals(first.hashCode(), later.hashCode());
+            assertEquals(-1, Integer.signum(first.compareTo(later)));
+            assertEquals(1, Integer.signum(later.compareTo(first)));
+        }
+        assertEquals(0, first.compareTo(BranchId.parse(first.toString())));
+    }
+
+    @Test
     void partsThatAreTooShortOrTooLongAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> new BranchId(1, new byte[0], new byte[1]));
         assertThrows(IllegalArgumentException.class, () -> new BranchId(1, new byte[65], new byte[1]));

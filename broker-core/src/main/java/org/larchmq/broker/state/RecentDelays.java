@@ -9,7 +9,14 @@ final class RecentDelays {
     private final TreeSet<DelayedMessage> inOrder = new TreeSet<>();
     private final Map<Id, DelayedMessage> byId = new HashMap<>();
 
-    private record Id(long producerId, long sequence) {
+    /** Comparable, so that ids which a client has chosen to collide are still found fast. */
+    private record Id(long producerId, long sequence) implements Comparable<Id> {
+        @Override
+        public int compareTo(Id other) {
+            int byProducer = Long.compare(producerId, other.producerId);
+            return byProducer != 0 ? byProducer : Long.compare(sequence, other.sequence);
+        }
+
         static Id of(DelayedMessage message) {
             return new Id(message.producerId(), message.sequence());
         }

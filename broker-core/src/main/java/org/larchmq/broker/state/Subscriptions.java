@@ -11,7 +11,14 @@ final class Subscriptions {
     private long durableSelectorChars;
 
     /** Durable subscriptions have names of their own, apart from those that are shared only. */
-    private record Key(String owner, String name) {}
+    private record Key(String owner, String name) implements Comparable<Key> {
+        /** Keeps a hash map fast when a client chooses names that collide. */
+        @Override
+        public int compareTo(Key other) {
+            int byOwner = owner.compareTo(other.owner);
+            return byOwner != 0 ? byOwner : name.compareTo(other.name);
+        }
+    }
 
     void add(Subscription subscription) {
         if (subscription.id() != 0 && byId.put(subscription.id(), subscription) == null) {

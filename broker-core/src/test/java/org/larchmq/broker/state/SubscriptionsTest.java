@@ -48,6 +48,18 @@ class SubscriptionsTest {
     }
 
     @Test
+    void namesWithOneHashAreAllFound() {
+        int count = 1 << 12;
+        for (int id = count; id < 2 * count; id++) add(id, "", colliding(id), true);
+
+        for (int id = count; id < 2 * count; id++) assertThat(subscriptions.find(true, "", colliding(id)).id()).isEqualTo(id);
+    }
+
+    private static String colliding(int number) {
+        return Integer.toBinaryString(number).replace("0", "Aa").replace("1", "BB");
+    }
+
+    @Test
     void aDurableSubscriptionNeedsAName() {
         assertThatThrownBy(() -> add(2, "me", "", true)).hasMessageContaining("needs a name");
     }
