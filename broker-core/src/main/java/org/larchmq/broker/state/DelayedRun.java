@@ -30,7 +30,7 @@ final class DelayedRun {
     private int left = MESSAGES;
     private int firstIndex;
     private DelayedMessage first;
-    private long oldest;
+    private long oldest = Long.MAX_VALUE;
     private long newest;
     private boolean oldestIsGone;
     private boolean hasVolatile;
@@ -50,12 +50,12 @@ final class DelayedRun {
                 DelayedMessage message = next.next();
                 message.write(page, row * DelayedMessage.BYTES);
                 run.hasVolatile |= message.isVolatile();
+                run.include(message.physicalOffset());
             }
             run.pageIds[i] = store.store(run.pageNumber(i), page.array());
             run.firstDue[i] = DelayedMessage.dueMillis(page, 0);
         }
-        run.findFirst();
-        run.findOldest();
+        run.first = messages.iterator().next();
         return run;
     }
 
@@ -250,7 +250,6 @@ final class DelayedRun {
         in.end();
         run.gone.or(BitSet.valueOf(words));
         run.left = MESSAGES - run.gone.cardinality();
-        run.oldest = Long.MAX_VALUE;
         for (int page = 0; page < PAGES; page++) run.look(page, each);
         run.findFirst();
         return run;

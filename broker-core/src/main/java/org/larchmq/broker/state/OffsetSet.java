@@ -78,6 +78,18 @@ public final class OffsetSet {
     public void remove(long from, long count) {
         long end = from + count;
         if (count <= 0 || isEmpty()) return;
+        if (from >>> CHUNK_BITS == (end - 1) >>> CHUNK_BITS) removeInOneChunk(from, count);
+        else removeInChunks(from, end);
+    }
+
+    private void removeInOneChunk(long from, long count) {
+        RoaringBitmap bits = find(from >>> CHUNK_BITS);
+        if (bits == null) return;
+        bits.remove(within(from), within(from) + count);
+        if (bits.isEmpty()) drop(from >>> CHUNK_BITS);
+    }
+
+    private void removeInChunks(long from, long end) {
         var touched = chunks.subMap(from >>> CHUNK_BITS, true, (end - 1) >>> CHUNK_BITS, true)
                 .entrySet();
         for (Iterator<Map.Entry<Long, RoaringBitmap>> all = touched.iterator(); all.hasNext(); ) {

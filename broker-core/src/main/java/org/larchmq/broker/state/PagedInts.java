@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,9 @@ final class PagedInts {
 
     private static IntBuffer newPage() {
         try {
-            return ByteBuffer.allocateDirect(PAGE_INTS * Integer.BYTES).asIntBuffer();
+            return ByteBuffer.allocateDirect(PAGE_INTS * Integer.BYTES)
+                    .order(ByteOrder.nativeOrder())
+                    .asIntBuffer();
         } catch (OutOfMemoryError e) { // -XX:MaxDirectMemorySize is used up: what is in the log has to be remembered
             return IntBuffer.allocate(PAGE_INTS);
         }

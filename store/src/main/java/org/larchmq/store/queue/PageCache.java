@@ -1,6 +1,7 @@
 package org.larchmq.store.queue;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,7 +11,11 @@ import java.util.Map;
  * holder must check which page its frame has.
  */
 final class PageCache {
+    /** A queue that keeps up frees its pages a few at a time, and reads as many new ones next. */
+    private static final int SPARE_FRAMES = 32;
+
     private final int capacity;
+    private final ArrayDeque<Frame> spare = new ArrayDeque<>();
     private final LinkedHashMap<Integer, Frame> frames = new LinkedHashMap<>(16, 0.75f, true);
 
     PageCache(int capacity) {
@@ -36,7 +41,7 @@ final class PageCache {
             frame = eldest.getValue();
             frames.remove(eldest.getKey());
         }
-        if (frame == null) frame = new Frame();
+        if (frame == null) frame = spare.isEmpty() ? new Frame() : spare.pop();
         frame.pageId = pageId;
         frames.put(pageId, frame);
         return frame;
@@ -44,7 +49,9 @@ final class PageCache {
 
     void remove(int pageId) {
         Frame frame = frames.remove(pageId);
-        if (frame != null) frame.pageId = -1;
+        if (frame == null) return;
+        frame.pageId = -1;
+        if (spare.size() < SPARE_FRAMES) spare.push(frame);
     }
 
     void clear() {

@@ -31,6 +31,16 @@ class PageCacheTest {
     }
 
     @Test
+    void theFrameOfARemovedPageServesOneOtherPage() {
+        PageCache.Frame removed = cache.add(1);
+        cache.remove(1);
+        cache.remove(1);
+
+        assertThat(cache.add(2)).isSameAs(removed);
+        assertThat(cache.add(3)).isNotSameAs(removed);
+    }
+
+    @Test
     void aClearedCacheHoldsNothingAndMarksEveryFrame() {
         PageCache.Frame[] frames = {cache.add(1), cache.add(2)};
         cache.clear();
