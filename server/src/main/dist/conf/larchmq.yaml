@@ -38,8 +38,8 @@ network:
   ## A connection that has not logged in by then is closed.
   # handshakeTimeout: 10s
 
-  ## Silence after which a client is asked whether it is there, and after three of which it is given
-  ## up; 0 never asks.
+  ## Silence after which a client has to give a sign of life; after three of them it is given up. At
+  ## least 100ms; 0 for never.
   # heartbeat: 30s
 
   ## Unconfirmed bytes of messages one connection may have under way.
@@ -85,7 +85,7 @@ store:
   ## With store.flush async: longest time until what was written is flushed; in a cluster up to 1s.
   # flushInterval: 100ms
 
-  ## Size of one commit log file. It is written in full before it is used, so that a full disk shows
+  ## Size of one commit log file. Up to 16MiB of it are written ahead, so that a full disk shows
   ## early. auto chooses by the size of the file system.
   # segmentSize: auto
 
@@ -94,13 +94,13 @@ store:
   # tailMemory: 32MiB
 
   ## Free disk space below which messages are refused; consumers go on, and sending resumes by
-  ## itself. auto chooses by the segment size.
+  ## itself. auto or 0 is a twentieth of the file system, at most 512MiB.
   # reserved: auto
 
   ## Time between checkpoints, when there is something new. Shorter ones make a restart faster.
   # checkpointInterval: 10s
 
-  ## Log written since the last checkpoint that asks for one at once.
+  ## Log written since the last checkpoint that asks for one at once. Four segments do so too.
   # checkpointLog: 128MiB
 
   ## Bytes per second at which, after a start, the whole store is read in the background and checked
@@ -116,9 +116,8 @@ limits:
   ## together have ten times as much, those of one user five times, those of one connection twice.
   # maxTransaction: 256MiB
 
-  ## Sends and acknowledgements of one transaction together. All transactions that are not decided
-  ## may together have sent ten times as many messages, those of one user five times, those of one
-  ## connection twice.
+  ## Sends of one transaction. All transactions that are not decided may together have sent ten times
+  ## as many messages, those of one user five times, those of one connection twice.
   # maxTransactionMessages: 100000
 
   ## Non-persistent messages kept in memory, a quarter of it for one priority of a queue or topic;

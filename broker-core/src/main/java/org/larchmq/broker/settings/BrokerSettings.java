@@ -141,7 +141,7 @@ public record BrokerSettings(
             inRange("network.ioThreads", ioThreads, 1, 256);
             inRange("network.maxConnections", maxConnections, 1, 1_000_000);
             inRange("network.handshakeTimeout", handshakeTimeoutMillis, 100, 600_000);
-            inRange("network.heartbeat", heartbeatMillis, 0, 3_600_000);
+            if (heartbeatMillis != 0) inRange("network.heartbeat", heartbeatMillis, 100, 3_600_000);
             inRange("network.sendWindow", sendWindowBytes, 64 << 10, 1 << 30);
             inRange("network.compression", compression, Compression.NONE, Compression.ALL);
         }
@@ -199,7 +199,7 @@ public record BrokerSettings(
      * @param flushIntervalMillis      longest time until written bytes are flushed with {@link Flush#ASYNC}
      * @param segmentSizeBytes         of a commit log file; 0 chooses by the size of the file system
      * @param tailMemoryBytes          newest part of the log kept in (direct) memory
-     * @param reservedBytes            free disk space below which messages are refused; 0 chooses by the segment size
+     * @param reservedBytes            free disk space below which messages are refused; 0 chooses by the file system
      * @param checkpointIntervalMillis between checkpoints, when there is something new
      * @param checkpointLogBytes       log written since the last checkpoint that asks for one at once
      * @param scrubRateBytes           per second: rate at which the store is read for damage after a start; 0 for never
@@ -219,6 +219,8 @@ public record BrokerSettings(
             Objects.requireNonNull(flush, "flush");
             inRange("store.flushInterval", flushIntervalMillis, 1, 60_000);
             if (segmentSizeBytes != 0) inRange("store.segmentSize", segmentSizeBytes, 1 << 20, 1L << 30);
+            if (segmentSizeBytes % Long.BYTES != 0)
+                throw new IllegalArgumentException("store.segmentSize must be a multiple of 8, is " + segmentSizeBytes);
             inRange("store.tailMemory", tailMemoryBytes, 1 << 20, 1 << 30);
             inRange("store.reserved", reservedBytes, 0, 1L << 50);
             inRange("store.checkpointInterval", checkpointIntervalMillis, 10, 3_600_000);
@@ -242,7 +244,7 @@ public record BrokerSettings(
     /**
      * @param maxMessageBytes           encoded size of one message, headers and properties included; large ones go in parts
      * @param maxTransactionBytes       of all messages of one transaction
-     * @param maxTransactionMessages    sends and acknowledgements of one transaction
+     * @param maxTransactionMessages    sends of one transaction
      * @param memoryBudgetBytes         non-persistent messages kept in memory; beyond it they go through the log
      * @param maxDestinations           queues and topics together
      * @param maxConsumersPerConnection consumers one connection may have open

@@ -40,6 +40,7 @@ class BrokerSettingsTest {
         "store.flushInterval, 1, 60000",
         "store.segmentSize, 1048576, 1073741824",
         "store.checkpointInterval, 10, 3600000",
+        "network.heartbeat, 100, 3600000",
         "network.port, 0, 65535",
         "network.sendWindow, 65536, 1073741824",
         "limits.maxMessage, 1024, 268435456",
@@ -54,6 +55,11 @@ class BrokerSettingsTest {
         }
     }
 
+    @Test
+    void aSegmentSizeThatTheLogWouldRefuseIsRefusedByName() {
+        assertThatThrownBy(() -> make("store.segmentSize", 10_000_001)).hasMessage("store.segmentSize must be a multiple of 8, is 10000001");
+    }
+
     private static void make(String name, long value) {
         Network network = Network.DEFAULT;
         Limits limits = Limits.DEFAULT;
@@ -62,6 +68,7 @@ class BrokerSettingsTest {
             case "store.segmentSize" -> store(100, value, 10_000);
             case "store.checkpointInterval" -> store(100, 0, (int) value);
             case "network.port" -> network.withPort((int) value);
+            case "network.heartbeat" -> new Network("127.0.0.1", 0, 1, 1, 100, (int) value, 1 << 20, 0, LoopTuning.DEFAULT);
             case "network.sendWindow" ->
                 new Network(
                         "127.0.0.1",

@@ -84,8 +84,8 @@ public final class SettingKeys {
             "network.heartbeat",
             DURATION,
             Network.DEFAULT.heartbeatMillis(),
-            "Silence after which a client is asked whether it is there, and after three of which it is given up;"
-                    + " 0 never asks.");
+            "Silence after which a client has to give a sign of life; after three of them it is given up."
+                    + " At least 100ms; 0 for never.");
     static final SettingKey SEND_WINDOW = key(
             "network.sendWindow",
             SIZE,
@@ -150,7 +150,7 @@ public final class SettingKeys {
             "store.segmentSize",
             SIZE,
             "chooses by the size of the file system",
-            "Size of one commit log file. It is written in full before it is used, so that a full disk shows early.");
+            "Size of one commit log file. Up to 16MiB of it are written ahead, so that a full disk shows early.");
     static final SettingKey TAIL_MEMORY = key(
             "store.tailMemory",
             SIZE,
@@ -159,7 +159,7 @@ public final class SettingKeys {
     static final SettingKey RESERVED = auto(
             "store.reserved",
             SIZE,
-            "chooses by the segment size",
+            "or 0 is a twentieth of the file system, at most 512MiB",
             "Free disk space below which messages are refused; consumers go on, and sending resumes by itself.");
     static final SettingKey CHECKPOINT_INTERVAL = key(
             "store.checkpointInterval",
@@ -170,7 +170,7 @@ public final class SettingKeys {
             "store.checkpointLog",
             SIZE,
             Store.DEFAULT.checkpointLogBytes(),
-            "Log written since the last checkpoint that asks for one at once.");
+            "Log written since the last checkpoint that asks for one at once. Four segments do so too.");
     static final SettingKey SCRUB_RATE = key(
             "store.scrubRate",
             SIZE,
@@ -194,7 +194,7 @@ public final class SettingKeys {
             "limits.maxTransactionMessages",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxTransactionMessages(),
-            "Sends and acknowledgements of one transaction together. All transactions that are not decided may together"
+            "Sends of one transaction. All transactions that are not decided may together"
                     + " have sent ten times as many messages, those of one user five times, those of one connection"
                     + " twice.");
     static final SettingKey MEMORY_BUDGET = auto(
