@@ -14,7 +14,7 @@ public sealed interface ScheduleRequest {
     record MessageId(long producerId, long sequence) {
         /** @throws IllegalArgumentException when it is not a JMSMessageID of this broker's clients */
         public static MessageId parse(String text) {
-            int dash = text.lastIndexOf('-');
+            int dash = text.indexOf('-'); // a second one is the sign of the sequence
             try {
                 if (text.startsWith("ID:") && dash > 3) {
                     long producerId = Long.parseUnsignedLong(text.substring(3, dash), 16);

@@ -80,4 +80,11 @@ class ScheduleRequestTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("make several requests");
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, Long.MIN_VALUE})
+    void anIdWithANegativeSequenceCanBeNamed(long sequence) {
+        MessageId id = new MessageId(-7, sequence);
+        assertThat(MessageId.parse(id.toString())).isEqualTo(id);
+    }
 }
