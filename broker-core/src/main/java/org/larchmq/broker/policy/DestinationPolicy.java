@@ -63,7 +63,8 @@ public final class DestinationPolicy {
         changesSeen = runTime.changes();
         remembered.clear();
         findDeadLetterQueues();
-        pausesAny = pausesAny(configured.rules()) || pausesAny(runTimeRules);
+        boolean pausesAll = "true".equals(configured.ofAll().get(DestinationSettings.PAUSED));
+        pausesAny = pausesAll || pausesAny(configured.rules()) || pausesAny(runTimeRules);
     }
 
     private static boolean pausesAny(DestinationRules rules) {

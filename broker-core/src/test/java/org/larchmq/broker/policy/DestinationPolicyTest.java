@@ -90,4 +90,16 @@ class DestinationPolicyTest {
         set("queue://a", "3");
         assertThatThrownBy(() -> changes.unset("queue://a", "ordering")).hasMessageContaining("ordering was not");
     }
+
+    @Test
+    void aPauseOfAllDestinationsHoldsUntilOneIsResumed() {
+        var allPaused =
+                new BrokerSettings.Destinations(true, Map.of(DestinationSettings.PAUSED, "true"), DestinationRules.NONE);
+        DestinationPolicy paused = new DestinationPolicy(allPaused, shard.state.settings());
+        Destination orders = shard.queue("orders");
+        assertThat(paused.isPaused(orders)).isTrue();
+        shard.apply(new SettingChanged("queue://orders", "paused", "false"));
+        assertThat(paused.isPaused(orders)).isFalse();
+        assertThat(paused.isPaused(shard.queue("bills"))).isTrue();
+    }
 }
