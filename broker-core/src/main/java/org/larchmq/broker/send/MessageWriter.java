@@ -1,6 +1,7 @@
 package org.larchmq.broker.send;
 
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
@@ -36,15 +37,30 @@ public final class MessageWriter {
         int priority = message.priority();
         long queueOffset = state.nextQueueOffset(destination.id(), priority);
         String publisher = destination.hasNoLocalSubscriptions() ? client.publisher() : null;
-        journal.append(stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message));
+        append(client, stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message));
         reserveDelivery(destination, priority);
     }
 
     /** Stores a message that becomes visible at its delivery time. */
     void storeDelayed(Client client, Destination destination, MessageRef message) {
         String publisher = publisherLater(client, destination);
-        journal.append(
+        append(
+                client,
                 stored.set(destination.id(), 0, MessageEntry.DELAYED, !message.isPersistent(), publisher, message));
+    }
+
+    private void append(Client client, MessageStored entry) {
+        MessageRef message = entry.message();
+        if (message.isTracked()) appendFor(client, message.producerId(), entry);
+        else journal.append(entry);
+    }
+
+    /** Appends an entry that makes the broker remember a client's producer, but not at the cost of other users' shares. */
+    public void appendFor(Client client, long producerId, Entry entry) {
+        var renewals = state.duplicates().renewalsBefore(producerId);
+        for (int i = 0; i < renewals.size(); i++) journal.append(renewals.get(i));
+        journal.append(entry);
+        state.duplicates().loggedBy(producerId, client.user());
     }
 
     /** Stores a message that becomes visible when its transaction commits, or at its delivery time after that. */

@@ -76,8 +76,10 @@ public final class SessionSends {
     }
 
     private boolean isKeptInMemory(Destination destination, MessageRef message) {
-        return state.keepInMemory(
+        boolean isKept = state.keepInMemory(
                 destination, message.buffer(), message.at(), message.size(), log.endOffset(), client.publisher());
+        if (isKept && message.isTracked()) state.duplicates().keptInMemoryBy(message.producerId(), client.user());
+        return isKept;
     }
 
     // ---- after a reconnect

@@ -2,8 +2,10 @@ package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.MessageLayout;
@@ -28,7 +30,7 @@ public final class DuplicateDetection implements StatePart {
 
     DuplicateDetection(int producers) {
         logged = new Producers(producers);
-        inMemory = new Producers(producers);
+        inMemory = Producers.soft(producers);
     }
 
     // ---- looking
@@ -72,7 +74,29 @@ public final class DuplicateDetection implements StatePart {
         return producer == null || number > producer.committed() && number > producer.fenced();
     }
 
+    /**
+     * Returns the entries to append before one that names a producer, so that each user keeps a share of the memory; nearly
+     * always none. They fence no transaction, and only make their producers count as heard of.
+     */
+    public List<TransactionsFenced> renewalsBefore(long producerId) {
+        List<Producer> endangered = logged.endangeredBy(producerId);
+        if (endangered.isEmpty()) return List.of();
+        return endangered.stream()
+                .map(producer -> new TransactionsFenced(producer.id, 0))
+                .toList();
+    }
+
     // ---- changes
+
+    /** Soft: notes the user of the producer that the last entry has named. */
+    public void loggedBy(long producerId, String user) {
+        logged.usedBy(producerId, user);
+    }
+
+    /** Soft: notes the user of the producer whose tracked message has just been kept in memory. */
+    public void keptInMemoryBy(long producerId, String user) {
+        inMemory.usedBy(producerId, user);
+    }
 
     void stored(long physicalOffset, long producerId, long sequence) {
         changed = true;

@@ -22,6 +22,8 @@ final class Producer {
     private long forgottenBelow = Long.MIN_VALUE;
     private long committed;
     private long fenced;
+    private String user;
+    private long lastUse;
 
     Producer(long id) {
         this.id = id;
@@ -34,6 +36,22 @@ final class Producer {
 
     void heard(long physicalOffset) {
         lastOffset = Math.max(lastOffset, physicalOffset);
+    }
+
+    /** Soft. The first user keeps the producer, since others can read its id in a JMSMessageID. */
+    void usedBy(String name, long use) {
+        if (user == null) user = name;
+        lastUse = use;
+    }
+
+    /** Null when nobody has used the producer since this broker began to serve. */
+    String user() {
+        return user;
+    }
+
+    /** Orders producers by their use. Unlike {@link #lastOffset}, a renewal does not change it. */
+    long lastUse() {
+        return lastUse;
     }
 
     /** It may have been known before, and forgotten: what is below its first sequence from now on is not known. */

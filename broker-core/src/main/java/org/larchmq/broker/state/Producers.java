@@ -1,7 +1,12 @@
 package org.larchmq.broker.state;
 
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
@@ -10,6 +15,9 @@ import org.larchmq.message.ByteWriter;
  * ago is forgotten. Any client may ask for outcomes under new ids, so when more than a tenth have done nothing else, the
  * older half of those goes instead. Which producers go follows from the log alone. Open addressing without boxing, since
  * every tracked message comes here. Shard thread only.
+ *
+ * <p>A quarter of the places is divided among users, so that one user's new ids do not push out the producers of others. The
+ * log names no users, so the broker renews those producers with entries before they would go: see {@link #endangeredBy}.
  */
 final class Producers {
     /** Producers that are remembered. */
@@ -17,12 +25,24 @@ final class Producers {
 
     private Producer[] slots = new Producer[64];
     private final int limit;
+    private final boolean followsLog;
+    private long uses;
     private int count;
     private long forgottenBefore;
     private Producer last = new Producer(0);
 
     Producers(int limit) {
+        this(limit, true);
+    }
+
+    private Producers(int limit, boolean followsLog) {
         this.limit = limit;
+        this.followsLog = followsLog;
+    }
+
+    /** Makes a memory that no restart or replica has to agree with: it spares the users' shares by itself. */
+    static Producers soft(int limit) {
+        return new Producers(limit, false);
     }
 
     int size() {
@@ -52,6 +72,26 @@ final class Producers {
         return producer;
     }
 
+    /** Notes the user of a producer that has just been heard of. */
+    void usedBy(long id, String user) {
+        find(id).usedBy(user, ++uses);
+    }
+
+    /** Returns the producers in the users' shares that must be heard of again before an id is, the oldest first. */
+    List<Producer> endangeredBy(long id) {
+        if (count < limit || find(id) != null || lastOffsetsWithoutWork().length > limit / 10) return List.of();
+        Set<Producer> shares = shares();
+        long end = endOfOldestQuarter(shares);
+        return shares.stream()
+                .filter(producer -> producer.lastOffset() < end)
+                .sorted(Comparator.comparingLong(Producer::lastOffset))
+                .toList();
+    }
+
+    private Set<Producer> shares() {
+        return ProducerShares.choose(all(), limit / 4);
+    }
+
     /** @param since position in the log since when the producer may have stored it */
     Remembered remembers(long id, long sequence, long since) {
         Producer producer = find(id);
@@ -78,27 +118,35 @@ final class Producers {
 
     /** A producer without work loses only its fence: what is answered about its messages and commits stays true. */
     private void makeRoom() {
-        long[] withoutWork = lastOffsetsOf(producer -> !producer.hasDoneWork());
+        long[] withoutWork = lastOffsetsWithoutWork();
         if (withoutWork.length > limit / 10) {
             long middle = withoutWork[withoutWork.length / 2];
             rebuild(slots.length, producer -> producer.hasDoneWork() || producer.lastOffset() > middle);
         } else {
-            long[] all = lastOffsetsOf(producer -> true);
-            forgottenBefore = Math.max(forgottenBefore, all[(count - 1) / 4] + 1);
-            rebuild(slots.length, producer -> producer.lastOffset() >= forgottenBefore);
+            Set<Producer> spared = followsLog ? Set.of() : shares();
+            forgottenBefore = Math.max(forgottenBefore, endOfOldestQuarter(spared));
+            rebuild(slots.length, producer -> producer.lastOffset() >= forgottenBefore || spared.contains(producer));
         }
         count = 0;
         for (Producer producer : slots) if (producer != null) count++;
         last = new Producer(0);
     }
 
+    private long endOfOldestQuarter(Set<Producer> spared) {
+        return lastOffsetsOf(producer -> !spared.contains(producer))[(count - 1) / 4] + 1;
+    }
+
+    private long[] lastOffsetsWithoutWork() {
+        return lastOffsetsOf(producer -> !producer.hasDoneWork());
+    }
+
+    private Stream<Producer> all() {
+        return Arrays.stream(slots).filter(Objects::nonNull);
+    }
+
     /** In ascending order. */
     private long[] lastOffsetsOf(Predicate<Producer> isMeant) {
-        return Arrays.stream(slots)
-                .filter(producer -> producer != null && isMeant.test(producer))
-                .mapToLong(Producer::lastOffset)
-                .sorted()
-                .toArray();
+        return all().filter(isMeant).mapToLong(Producer::lastOffset).sorted().toArray();
     }
 
     private void rebuild(int size, Predicate<Producer> isKept) {

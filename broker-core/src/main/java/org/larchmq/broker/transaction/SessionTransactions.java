@@ -227,7 +227,9 @@ public final class SessionTransactions {
 
     private void write(long transactionId, long logId, Long namedBy, Settling settling, Messages messages) {
         try {
-            if (namedBy != null) journal.append(new TransactionNamed(logId, namedBy, transactionId));
+            if (namedBy != null) {
+                room.writer.appendFor(client, namedBy, new TransactionNamed(logId, namedBy, transactionId));
+            }
             messages.forEach((number, message) -> room.writer.stage(client, logId, number, message));
             settling.commit(logId);
         } catch (StoreException e) {
@@ -249,7 +251,9 @@ public final class SessionTransactions {
     /** Tells what became of a transaction. One that is not committed never will be. */
     public void outcome(int requestId, long producerId, long transactionId, long sentSince) {
         Remembered memory = state.duplicates().remembersTransaction(producerId, transactionId, sentSince);
-        if (memory == Remembered.NOT_STORED) journal.append(new TransactionsFenced(producerId, transactionId));
+        if (memory == Remembered.NOT_STORED) {
+            room.writer.appendFor(client, producerId, new TransactionsFenced(producerId, transactionId));
+        }
         Answer answer = switch (memory) {
             case STORED -> Answer.Fact.COMMITTED;
             case NOT_STORED -> Answer.Fact.NOT_COMMITTED;
