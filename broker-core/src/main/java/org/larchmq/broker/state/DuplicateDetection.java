@@ -59,6 +59,11 @@ public final class DuplicateDetection implements StatePart {
         return kept != null && kept.hasStoredLater(sequence);
     }
 
+    /** Whether an entry about a producer would add to what is remembered of it, rather than begin anew. */
+    public boolean knowsLogged(long producerId) {
+        return logged.find(producerId) != null;
+    }
+
     /** Whether a transaction is committed; FORGOTTEN also when a later one is. */
     public Remembered remembersTransaction(long producerId, long number, long since) {
         Producer producer = logged.find(producerId);

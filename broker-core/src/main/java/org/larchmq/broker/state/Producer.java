@@ -38,7 +38,7 @@ final class Producer {
         lastOffset = Math.max(lastOffset, physicalOffset);
     }
 
-    /** Soft. The first user keeps the producer, since others can read its id in a JMSMessageID. */
+    /** Soft. The producer stays with its first user. */
     void usedBy(String name, long use) {
         if (user == null) user = name;
         lastUse = use;

@@ -1,5 +1,6 @@
 package org.larchmq.broker.upkeep;
 
+import java.nio.ByteBuffer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -15,6 +16,7 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.transaction.BranchPlaces;
 import org.larchmq.broker.transaction.Branches;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
@@ -180,8 +182,20 @@ public final class CleanStop {
                         lane.logged().endOffset(),
                         true,
                         message.publisher(),
-                        new MessageRef(message.bytes(), 0, message.bytes().limit())));
+                        forTheLog(message)));
         for (Subscription subscription : destination.subscriptions()) remember(subscription, lane, offset);
+    }
+
+    /**
+     * Clears the flag "tracked" unless the log knows the producer. It would push other producers out, and if it was forgotten,
+     * an old message would make its later ones look unsent. A repeat from before a restart is not stored either way.
+     */
+    private MessageRef forTheLog(MemoryQueue.Message message) {
+        ByteBuffer bytes = message.bytes();
+        if (!state.duplicates().knowsLogged(MessageLayout.producerId(bytes, 0))) {
+            bytes.put(MessageLayout.FLAGS, (byte) (bytes.get(MessageLayout.FLAGS) & ~MessageLayout.FLAG_TRACKED));
+        }
+        return new MessageRef(bytes, 0, bytes.limit());
     }
 
     /** Writes all of some entries, or notes that it was not all of them. */

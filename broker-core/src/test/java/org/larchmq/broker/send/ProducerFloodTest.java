@@ -97,4 +97,33 @@ class ProducerFloodTest {
         Reply next = broker.answer(then -> alice.commit(ALICE, 2, List.of(orders), messages, then));
         assertThat(next.code()).isEqualTo(ErrorCode.OK);
     }
+
+    @Test
+    void aFloodThatACleanStopWritesOutSparesOtherUsers() {
+        alice.send(orders, message(ALICE, true, 0), code -> {});
+        flood(Flood.IN_MEMORY, REMEMBERED);
+        broker.stop();
+        broker = SimulatedBroker.on(disk, new SimulatedClock());
+        assertRepeatIsRecognised(true);
+    }
+
+    @Test
+    void aCleanStopDoesNotMakeAForgottenMessageLookUnsent() {
+        byte[] second = SimulatedClient.tracked(SimulatedClient.message(8, 2, new byte[1], true, 4, 0));
+        mallory.send(orders, message(8, false, 0), code -> {});
+        mallory.send(orders, second, code -> {});
+        flood(Flood.PERSISTENT, REMEMBERED);
+        broker.stop();
+        broker = SimulatedBroker.on(disk, new SimulatedClock());
+        assertThat(broker.receipt(then -> broker.connect().resend(since, orders, second, then)))
+                .isEqualTo(ErrorCode.OUTCOME_FORGOTTEN);
+    }
+
+    @Test
+    void aRepeatOfWhatACleanStopWroteOutIsStoredOnce() {
+        alice.send(orders, message(ALICE, false, 0), code -> {});
+        broker.stop();
+        broker = SimulatedBroker.on(disk, new SimulatedClock());
+        assertRepeatIsRecognised(false);
+    }
 }
