@@ -189,6 +189,7 @@ public final class DuplicateDetection implements StatePart {
 
     void decode(ByteReader in) {
         logged.decode(in);
+        names.clear();
         int named = in.getCount(24);
         for (int i = 0; i < named; i++) names.put(in.getLong(), new Name(in.getLong(), in.getLong()));
     }

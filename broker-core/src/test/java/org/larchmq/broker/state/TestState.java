@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.LargeBody;
+import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.Replay;
@@ -95,9 +96,14 @@ public final class TestState {
 
     /** A state that was made from the last checkpoint, and has read the log from there. */
     public ShardState restored() {
+        return restoredFrom(catalog);
+    }
+
+    /** As {@link #restored}, with other records in place of the last checkpoint's. */
+    public ShardState restoredFrom(Map<CatalogKey, byte[]> records) {
         ShardState restored =
                 new ShardState(new ConsumeQueueStore(disk.copy(), "queues"), new MemoryBudget(memoryBytes), true);
-        CheckpointCodec.restore(restored, catalog);
+        CheckpointCodec.restore(restored, records);
         restored.verifyQueues();
         return read(restored, entriesInCatalog);
     }
@@ -234,5 +240,11 @@ public final class TestState {
         OffsetRanges ranges = new OffsetRanges();
         ranges.add(from, count);
         return ranges;
+    }
+
+    /** Stages one message of priority 4 in a transaction; returns its place in the log. */
+    public long stage(long transactionId, Destination destination) {
+        return apply(new MessageStored()
+                .set(destination.id(), transactionId, MessageEntry.IN_TRANSACTION, false, null, message(4)));
     }
 }

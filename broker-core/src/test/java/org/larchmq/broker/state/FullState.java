@@ -1,0 +1,48 @@
+package org.larchmq.broker.state;
+
+import java.util.List;
+import org.larchmq.broker.journal.AckList;
+import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
+import org.larchmq.broker.journal.HalfEntry;
+import org.larchmq.broker.journal.HalfEntry.HalfStored;
+import org.larchmq.broker.journal.HalfTerms;
+import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.SettingEntry.AccessChanged;
+import org.larchmq.broker.journal.SettingEntry.SettingChanged;
+import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
+import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.message.BranchId;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.MessageRef;
+
+/** Makes states in which every part has something to write. */
+final class FullState {
+    private FullState() {}
+
+    static TestState of(long seed) {
+        TestState shard = new TestState();
+        shard.apply(new EpochStarted(1));
+        RandomHistory history = new RandomHistory(seed, shard);
+        for (int step = 0; step < 200; step++) history.step();
+        Destination orders = shard.queue("orders");
+        shard.apply(new MessageStored().set(orders.id(), 0, 0, false, null, TestState.large(1024)));
+        shard.stage(1_000, orders);
+        shard.stage(1_001, orders);
+        shard.apply(new BranchPrepared(1_001, new BranchId(2, new byte[1], new byte[0]), "alice", 5, new AckList()));
+        HalfTerms half = new HalfTerms(0, 1, 5, 0, 6, "shop", "alice");
+        MessageRef message = TestState.message(1L << 40, 4, MessageLayout.FLAG_PERSISTENT, 0, 0);
+        shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));
+        shard.apply(new SettingChanged("queue://orders", "ordering", "none"));
+        shard.apply(new AccessChanged("rules/whole", "yes"));
+        shard.apply(new ClusterChanged(3, 1, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of()));
+        return shard;
+    }
+
+    /** Returns the records of a segment's head in one piece. */
+    static byte[] head(ShardState state) {
+        ByteWriter all = new ByteWriter(1024);
+        new SnapshotWriter().write(state, part -> all.putBytes(part.bulk().array(), part.bulkAt(), part.bulkBytes()));
+        return all.toByteArray();
+    }
+}
