@@ -52,4 +52,15 @@ class ExpiringLanesTest {
         assertThat(lanes.all()).containsExactly(lane);
         assertThat(told).hasValue(2);
     }
+
+    @Test
+    void aFollowerForgetsAllLanesAndLearnsThemAgain() {
+        store(4, 500);
+        store(9, 500);
+        lanes.forgetLogged();
+        assertThat(lanes.all()).isEmpty();
+        store(4, 600);
+        assertThat(lanes.all()).containsExactly(queue.lane(4));
+        assertThat(queue.lane(4).expiry().firstDue(0, 600)).isZero();
+    }
 }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.AckList;
+import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
+import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
 import org.larchmq.broker.journal.ShardEntry.SnapshotPart;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 
 /** A replica finds out whether its state is that of its leader. */
@@ -89,5 +93,41 @@ class HeadComparisonTest {
         byte[] rest = new ByteWriter(8).putLong(1).toByteArray();
         var part = new SnapshotPart(false, true, java.nio.ByteBuffer.wrap(rest), 0, rest.length);
         assertThat(new HeadComparison(leader.state).read(part)).isNull();
+    }
+
+    @Test
+    void noHistoryRaisesAFalseAlarm() {
+        RandomHistory history = new RandomHistory(5, leader);
+        for (int round = 0; round < 20; round++) {
+            leader.checkpoint();
+            for (int step = 0; step < 20; step++) history.step();
+            leader.beginSegment();
+            assertThat(compare(leader.restored())).as("round %d", round).isNull();
+        }
+    }
+
+    @Test
+    void equallyManyButOtherSettledMessagesAreFound() {
+        leader.store(orders, 4, 10);
+        ShardState replica = leader.replayed();
+        replica.destination(orders.id()).onlySubscription().logged(4).settle(5, 1);
+        leader.settle(orders.onlySubscription(), 4, 6, 1);
+        leader.beginSegment();
+        assertThat(compare(replica)).contains("orders");
+    }
+
+    @Test
+    void aBranchThatOnlyTheReplicaHasIsFound() {
+        leader.beginSegment();
+        leader.apply(new BranchPrepared(1, new BranchId(5, new byte[1], new byte[0]), "", 0, new AckList()));
+        assertThat(compare(leader.replayed())).contains("this replica alone has 'branch");
+    }
+
+    @Test
+    void aDifferenceInUsersIsReportedWithoutTheirSecrets() {
+        ShardState replica = leader.replayed();
+        leader.apply(new AccessChanged("rules/user/ann", "secret"));
+        leader.beginSegment();
+        assertThat(compare(replica)).contains("access records").doesNotContain("secret");
     }
 }
