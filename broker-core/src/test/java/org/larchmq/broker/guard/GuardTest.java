@@ -5,111 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessRules;
-import org.larchmq.broker.access.Audit;
-import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.NamePattern;
-import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.UserLimit;
-import org.larchmq.broker.settings.Authenticator;
-import org.larchmq.broker.shard.Reply;
-import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.DataDirectory;
-import org.larchmq.store.io.SimulatedClock;
-import org.larchmq.store.io.SimulatedDisk;
 
-class GuardTest {
-    private final Rules access = new Rules();
-    private final SimulatedClock clock = new SimulatedClock();
-    private final SimulatedDisk disk = new SimulatedDisk(1);
-    private SimulatedBroker broker = start();
-    private long sequence;
-
-    private static final class Rules implements Access, Authenticator {
-        private final List<AuditEvent> recorded = new ArrayList<>();
-        private AccessRules rules = AccessRules.FRESH.withUser("alice", user -> user);
-
-        @Override
-        public AccessRules rules() {
-            return rules;
-        }
-
-        @Override
-        public CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
-            rules = change.apply(rules);
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public Audit audit() {
-            return recorded::add;
-        }
-
-        @Override
-        public CompletionStage<Boolean> authenticate(String user, String password) {
-            return CompletableFuture.completedFuture(true);
-        }
-
-        @Override
-        public Access access() {
-            return this;
-        }
-    }
-
-    private SimulatedBroker start() {
-        return new SimulatedBroker(disk, clock, false, SimulatedBroker.SETTINGS.with(access));
-    }
-
-    private void restart() {
-        broker.stop();
-        broker = start();
-    }
-
-    private SimulatedClient aliceWith(UserLimit limit, long value) {
-        access.change(rules -> rules.withUser("alice", user -> user.withLimits(Map.of(limit, value))));
-        return broker.connectAs("alice");
-    }
-
-    private void allowOnly(String permissions, String pattern) {
-        access.change(rules -> AccessRules.of(
-                rules.users(), List.of(new Role(Role.EVERYBODY, List.of(Grant.of(permissions, pattern))))));
-    }
-
-    private byte[] message(int bytes) {
-        return SimulatedClient.message(7, ++sequence, new byte[bytes], true, 4, 0);
-    }
-
-    private ErrorCode send(SimulatedClient client, int queue) {
-        return broker.receipt(then -> client.send(queue, message(1), then));
-    }
-
-    private Reply open(SimulatedClient client, DestinationKind kind, String name) {
-        return broker.answer(then -> client.open(kind, name, then));
-    }
-
-    private ErrorCode consume(SimulatedClient client, int id, DestinationKind kind, String name) {
-        return broker.answer(then -> client.consume(id, kind, name, "", 10, then))
-                .code();
-    }
-
+class GuardTest extends GuardFixture {
     @Test
     void aRefusalNeitherCreatesADestinationNorTellsWhetherItExists() {
         SimulatedClient alice = broker.connectAs("alice");
