@@ -325,7 +325,10 @@ final class SelectiveScan {
             Pickers candidates = i < 0 ? pickers : companions.get(i);
             if (!candidates.selector().mayMatchTag(tagHash)) continue;
             if (dispatcher.isWorkUsedUp()) return false; // it is reserved when its turn comes
-            if (!loaded && !feed.handOver().load(lane, offset, false)) return false;
+            if (!loaded && !feed.handOver().load(lane, offset, false)) {
+                nobodyGets(lane.priority(), offset, false);
+                return false;
+            }
             loaded = true;
             int count = feed.handouts().deliveryCount(lane.priority(), offset, false);
             if (candidates.want(message.buffer(), message.at(), count)) return true;
@@ -351,7 +354,6 @@ final class SelectiveScan {
         found = false;
         int priority = lane.priority();
         if (!message.loadRow(lane, offset, inMemory)) {
-            handout.take(offset);
             feed.handOver().settle(priority, offset, inMemory);
             return nobodyGets(priority, offset, inMemory);
         }
@@ -367,10 +369,7 @@ final class SelectiveScan {
                 companions.clearFrom(i);
                 break;
             }
-            if (!loaded && !feed.handOver().load(lane, offset, inMemory)) {
-                handout.take(offset); // it is expired, or damaged: nobody is to look at it again
-                return nobodyGets(priority, offset, inMemory);
-            }
+            if (!loaded && !feed.handOver().load(lane, offset, inMemory)) return nobodyGets(priority, offset, inMemory);
             loaded = true;
             int count = feed.handouts().deliveryCount(priority, offset, inMemory);
             if (!candidates.want(message.buffer(), message.at(), count)) continue;
@@ -393,6 +392,7 @@ final class SelectiveScan {
     }
 
     private Consumer nobodyGets(int priority, long offset, boolean inMemory) {
+        handout(priority, inMemory).take(offset); // it is gone, expired or damaged: nobody is to look at it again
         feed.keyed().gone(priority, offset, inMemory);
         feed.keyed().gone(pickers, priority, offset, inMemory);
         return null;

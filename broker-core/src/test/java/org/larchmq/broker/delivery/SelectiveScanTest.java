@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.shard.OrdersQueue;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.DestinationKind;
-import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 /** Consumers that pick their messages by selectors: what is said of those they pass over, and what comes back. */
-class PickingTest {
-    private final SimulatedClock clock = new SimulatedClock();
-    private SimulatedDisk disk = new SimulatedDisk(1);
-    private SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+class SelectiveScanTest extends OrdersQueue {
     private SimulatedClient client = broker.connect();
 
     private void send(int from, int to, String tag) {
@@ -35,8 +36,7 @@ class PickingTest {
     }
 
     private void powerLoss() {
-        disk = disk.afterPowerLoss();
-        broker = SimulatedBroker.on(disk, clock);
+        losePower();
         client = broker.connect();
     }
 
@@ -177,5 +177,68 @@ class PickingTest {
         assertThat(client.deliveries).hasSize(2);
         broker.advance(101);
         assertThat(client.deliveries).hasSize(3);
+    }
+
+    /** Reserving looks ahead, and comes to the expired messages before the scan does. */
+    @Test
+    void expiredMessagesAheadOfSeveralSelectorsAreCountedOnce() {
+        admin("destination set queue://orders\tpaused\ttrue");
+        Worker red = worker(10, RED);
+        Worker blue = worker(10, BLUE);
+        Worker green = worker(10, "JMS_LARCH_TAG = 'green'");
+        send(message().tag("red"), message().tag("blue"), message().tag("green"));
+        send(5, message().tag("green").expiresAfter(1_000));
+        clock.advanceMillis(2_000);
+
+        admin("destination resume orders");
+
+        assertGot(red, 1);
+        assertGot(blue, 2);
+        assertGot(green, 3);
+        assertThat(orders().unsettledMessages()).isEqualTo(3);
+        assertThat(orders().counted(Traffic.Event.EXPIRED)).isEqualTo(5);
+    }
+
+    @Test
+    void aKeyGoesOnPastAMessageFoundExpiredWhileReserving() {
+        Worker holder = worker(1);
+        send(message().key("a"), message().tag("red").key("a").expiresAfter(1_000));
+        Worker other = worker(10, RED);
+        send(message().tag("red").key("a"));
+        clock.advanceMillis(2_000);
+        holder.acknowledge(1);
+        assertGot(other, 3);
+        other.acknowledge(3);
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void nothingIsPickedUntilTheLogHasRoomForItsReservation() {
+        send(3, message().tag("red"));
+        fillTheLog();
+        Worker worker = worker(10, RED);
+        pass(1_000);
+        assertGotNothing(worker);
+        makeRoom();
+        assertThat(worker.gotWithCounts()).containsExactly("1x1", "2x1", "3x1");
+    }
+
+    @Test
+    void aLowPriorityWaitsUntilADeepHighOneIsLookedThrough_3_4_10() {
+        send(message().tag("red").priority(0).persistent(false));
+        send(5_000, message().priority(9).persistent(false));
+        send(message().tag("red").priority(9).persistent(false));
+        assertGot(worker(10, RED), 5_002, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSelectorOnTheDeliveryCountFindsWhatFailedElsewhere(boolean persistent) {
+        Worker retries = worker(10, "JMSXDeliveryCount > 1");
+        Worker fresh = worker(10, "JMSXDeliveryCount = 1");
+        send(2, message().persistent(persistent));
+        fresh.fail(2);
+        assertGot(fresh, 1, 2);
+        assertThat(retries.gotWithCounts()).containsExactly("2x2");
     }
 }
