@@ -46,6 +46,16 @@ final class Companions {
         companions.subList(index, companions.size()).clear();
     }
 
+    /**
+     * Whether an older message was called up for a companion during this look, so that it must not take a younger one. It is then
+     * dropped as by {@link #clearFrom}.
+     */
+    boolean fallsBehind(int index, int priority) {
+        if (!hasUnseenReturns(companions.get(index), priority)) return false;
+        clearFrom(index);
+        return true;
+    }
+
     /** Finds those who have nothing to look at before this priority; each looks along from where it is. */
     void find(Pickers looking, int priority, long nextInMemory, long nextLogged) {
         companions.clear();

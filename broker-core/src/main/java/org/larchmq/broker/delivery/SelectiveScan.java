@@ -163,10 +163,9 @@ final class SelectiveScan {
 
     /** Looks at what came back behind them, from older to younger messages; false when it cannot look at all of it now. */
     private boolean lookAtReturned(Lane lane) {
-        int priority = lane.priority();
-        while (companions.hasUnseenReturns(pickers, priority)) {
-            advanceReturns(priority, false);
-            advanceReturns(priority, true);
+        while (companions.hasUnseenReturns(pickers, lane.priority())) {
+            advanceReturns(lane.priority(), false);
+            advanceReturns(lane.priority(), true);
             if (!lookAtKept(lane)) return false;
         }
         return true;
@@ -373,6 +372,7 @@ final class SelectiveScan {
             loaded = true;
             int count = feed.handouts().deliveryCount(priority, offset, inMemory);
             if (!candidates.want(message.buffer(), message.at(), count)) continue;
+            if (i >= 0 && companions.fallsBehind(i, priority)) break;
             Consumer taker = feed.keyed().takerOf(candidate, priority, offset, inMemory);
             if (taker == null) {
                 feed.keyed().passOver(candidates, priority, offset, inMemory);

@@ -4,28 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.larchmq.broker.shard.SimulatedBroker;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.OrdersQueue;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.broker.shard.Worker;
 import org.larchmq.message.DestinationKind;
-import org.larchmq.store.io.SimulatedClock;
-import org.larchmq.store.io.SimulatedDisk;
 
 /** Consumers with selectors that have looked equally far look together, and yet each gets what it would get alone. */
-class LookingTogetherTest {
-    private final SimulatedClock clock = new SimulatedClock();
-    private final SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), clock);
-    private SimulatedClient producer;
+class CompanionsTest extends OrdersQueue {
     private SimulatedClient red;
     private SimulatedClient blue;
     private int orders;
 
     @BeforeEach
     void connect() {
-        producer = broker.connect();
         red = broker.connect();
         blue = broker.connect();
         orders = producer.queue("orders");
@@ -133,5 +133,56 @@ class LookingTogetherTest {
 
     private static List<Long> odd(int below) {
         return LongStream.range(0, below).filter(i -> i % 2 == 1).boxed().toList();
+    }
+
+    /** The companion comes to 3 while 2 waits. Since 2 is gone, 3 is called up, and 4 must not overtake it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCompanionKeepsItsKeyInOrderPastADeletedMessage(boolean persistent) {
+        worker(0); // has the deliveries reserved
+        Draft ofKey = message().tag("blue").key("a").persistent(persistent);
+        Worker holder = worker(1, "tag LIKE 'blue%'");
+        Worker looking = worker(PLENTY, RED);
+        send(ofKey);
+        Worker passing = worker(1, "tag LIKE 'blue%'");
+        send(message().tag("blue, deleted").key("a").persistent(persistent));
+        passing.disconnect();
+        purge("tag = 'blue, deleted'");
+        admin("destination pause orders");
+        send(3, ofKey);
+        holder.credit(10);
+
+        admin("destination resume orders");
+
+        assertGot(holder, 1, 3, 4, 5);
+        assertGotNothing(looking);
+    }
+
+    @Test
+    void messagesInMemoryAndInTheLogKeepTheirOrderForEach() {
+        Worker first = worker(PLENTY, RED);
+        Worker second = worker(PLENTY, BLUE);
+        Random random = new Random(1);
+        for (int i = 0; i < 400; i++) post(message().tag(i % 2 == 0 ? "red" : "blue").persistent(random.nextBoolean()));
+        broker.run();
+        assertThat(first.got()).hasSize(200).isSorted();
+        assertThat(second.got()).hasSize(200).isSorted();
+    }
+
+    @Test
+    void aCompanionGetsWhatCameBackBeforeWhatIsNew() {
+        worker(PLENTY, RED);
+        Worker companion = worker(PLENTY, BLUE);
+        send(message().tag("blue").persistent(false));
+        post(message().tag("blue").persistent(false));
+        companion.giveBackUnseen(1);
+        assertGot(companion, 1, 1, 2);
+    }
+
+    @Test
+    void overlappingSelectorsGetEachMessageOnce() {
+        List<Worker> workers = Stream.of(RED, ANY, "tag LIKE 'r%'", "tag IS NOT NULL").map(selector -> worker(50, selector)).toList();
+        send(200, message().tag("red"));
+        assertThat(workers.stream().flatMap(worker -> worker.got().stream()).sorted()).isEqualTo(numbers(1, 200));
     }
 }
