@@ -308,7 +308,7 @@ public final class KeyOrder<C extends Taker> {
         if (key == null || !key.isResting()) return false;
         key.retried = again;
         key.restsUntilMillis = 0;
-        if (key.held == 0) goOn(key);
+        goOn(key);
         return true;
     }
 
