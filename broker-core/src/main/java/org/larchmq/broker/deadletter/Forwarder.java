@@ -65,8 +65,12 @@ public final class Forwarder {
         return log.acceptsMessages() || !message.inMemory() && log.usableBytes() >= log.reservedBytes() / 4;
     }
 
-    /** Puts a message into a queue for those that were given up. One that is gone is settled; a damaged one stays. */
-    public void giveUp(WaitingMessage message, Destination queue, Failure why) {
+    /**
+     * Puts a message into a queue for those that were given up. One that is gone is settled.
+     *
+     * @return false when the message is damaged, and stays where it is
+     */
+    public boolean giveUp(WaitingMessage message, Destination queue, Failure why) {
         StoredPayload stored;
         try {
             stored = read(message);
@@ -77,11 +81,11 @@ public final class Forwarder {
                     message.destination(),
                     queue,
                     e.getMessage());
-            return;
+            return false;
         }
         if (stored == null) {
             settle(message);
-            return;
+            return true;
         }
         MessageRef content = stored.message();
         String damage = parts.damage(content.buffer(), content.at(), content.size());
@@ -97,6 +101,7 @@ public final class Forwarder {
                 why.consumer(),
                 stored.detour() == null ? 0 : stored.detour().trail().redriven());
         forward(message, stored, new Target(queue, 0), message.subscription().id(), trail);
+        return true;
     }
 
     /** Settles a message that is given up and goes to no other queue. */

@@ -44,8 +44,8 @@ public final class ExpiredMessages {
         if (!forwarder.hasRoomFor(message)) return false;
         Destination queue = redeliveryRules.expiryQueueOf(message.subscription().destination());
         int attempts = message.cursor().attempts(message.queueOffset());
-        forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));
-        message.subscription().destination().count(Traffic.Event.EXPIRED, 1);
+        boolean isMoved = forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));
+        if (isMoved) message.subscription().destination().count(Traffic.Event.EXPIRED, 1);
         return true;
     }
 

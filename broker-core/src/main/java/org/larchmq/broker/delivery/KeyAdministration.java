@@ -95,7 +95,8 @@ public final class KeyAdministration {
     /**
      * Moves the message for which a key rests, or is parked, to the dead letters; the key goes on.
      *
-     * @throws ProtocolException ILLEGAL_STATE when the key waits for neither, or is in a queue for dead letters
+     * @throws ProtocolException ILLEGAL_STATE when the key waits for neither, is in a queue for dead letters, or
+     *     its message is damaged
      */
     public void deadLetter(Subscription subscription, String key) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
@@ -105,6 +106,7 @@ public final class KeyAdministration {
         checkGivesUp(subscription);
         redeliveries.giveUp(new WaitingMessage(
                 subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place)));
+        if (!keyed.isSettled(place)) throw damaged(key);
         keyed.order().closedBy(hash, place);
         keyed.order().resume(hash, false);
         dispatcher
@@ -120,6 +122,13 @@ public final class KeyAdministration {
                 ErrorCode.ILLEGAL_STATE,
                 subscription.destination() + " is a queue for dead letters, where nothing is given up; re-drive, move"
                         + " or delete the message instead");
+    }
+
+    private static ProtocolException damaged(String key) {
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                "the first message of the key '" + key + "' is damaged and cannot be copied to the dead letters;"
+                        + " 'keys retry' has the key go on without it");
     }
 
     private static ProtocolException notResting(String key) {

@@ -1,0 +1,149 @@
+package org.larchmq.broker.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.administration.KeyOwner;
+import org.larchmq.broker.session.Views.KeyView;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.shard.OrdersQueue;
+import org.larchmq.broker.shard.Reply;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.message.ErrorCode;
+
+/** An administrator's decisions about keys: repeated, refused, or interrupted. */
+class KeyAdministrationTest extends OrdersQueue {
+    /** Parks message 1 of the key "a", with message 2 behind it. */
+    private Worker park(Worker worker) {
+        parkAtOnce();
+        sendKeys("aa");
+        worker.fail(1);
+        assertGot(worker, 1, 2);
+        return worker;
+    }
+
+    private Reply decide(String decision, String key) {
+        return broker.answer(then -> producer.admin("keys " + decision + " " + key + "\torders", then));
+    }
+
+    private KeyAdministration administration() {
+        return new KeyAdministration(broker.dispatcher(), new Redeliveries(broker.dispatcher()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ANY})
+    void eachRetryGrantsExactlyOneAttempt(String selector) {
+        Worker worker = park(worker(PLENTY, selector));
+        for (int count = 2; count <= 4; count++) {
+            admin("keys retry a\torders");
+            worker.fail(1);
+            assertThat(worker.gotWithCounts()).containsExactly("1x" + count, "2x1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ANY})
+    void twoDecisionsInOneCycleGiveUpOneMessage(String selector) {
+        Worker worker = park(worker(PLENTY, selector));
+        producer.admin("keys deadletter a\torders", reply -> {});
+        assertThat(decide("deadletter", "a").code()).isEqualTo(ErrorCode.ILLEGAL_STATE);
+        assertThat(numbersIn("DLQ")).containsExactly(1);
+        assertGot(worker, 2);
+    }
+
+    @Test
+    void aDecisionWithoutRoomLeavesTheKeyParked() {
+        Worker worker = park(worker(PLENTY));
+        fillTheLog();
+        assertThat(decide("deadletter", "a").code()).isEqualTo(ErrorCode.DISK_FULL);
+        makeRoom();
+        assertGotNothing(worker);
+        admin("keys deadletter a\torders");
+        assertGot(worker, 2);
+    }
+
+    @Test
+    void theKeyGoesOnOnlyWhenTheDecisionIsFlushed() {
+        Worker worker = park(worker(PLENTY));
+        stallTheDisk();
+        producer.admin("keys deadletter a\torders", reply -> {});
+        broker.run();
+        assertGotNothing(worker);
+        broker.releaseFlushes();
+        broker.run();
+        assertGot(worker, 2);
+    }
+
+    @Test
+    void aRetriedKeyIsParkedAgainAfterACrash() {
+        park(worker(PLENTY));
+        admin("keys retry a\torders");
+        losePower();
+        assertGotNothing(worker(10));
+        assertThat(keys()).extracting(KeyView::name, KeyView::state).containsExactly(tuple("a", "parked"));
+    }
+
+    @Test
+    void aDeletedHeadDoesNotMakeItsFollowerADeadLetter() {
+        Worker worker = park(worker(PLENTY));
+        admin("change purge 1\tbegin\torders");
+        assertThat(decide("deadletter", "a").code()).isEqualTo(ErrorCode.ILLEGAL_STATE);
+        pass(20_000);
+        assertGot(worker, 2);
+        assertThat(numbersIn("DLQ")).isEmpty();
+    }
+
+    @Test
+    void aDamagedHeadIsRefusedAsDeadLetterWithARemedy() {
+        park(worker(PLENTY));
+        restartWithDamageAt(0);
+        Worker next = worker(10);
+        assertThat(keys()).extracting(KeyView::name, KeyView::state).containsExactly(tuple("", "parked"));
+        assertThat(decide("deadletter", "a").text()).contains("is damaged", "keys retry");
+        admin("keys retry a\torders");
+        assertGot(next, 2);
+    }
+
+    @Test
+    void aDecisionConcernsOneSubscriptionOfATopic() {
+        Worker first = subscriber("first", true, 10);
+        Worker second = park(subscriber("second", true, 10));
+        first.fail(1);
+        first.got();
+        broker.administer(administrator -> administrator.changes().decideKey(new KeyOwner(true, "second", ""), "a", true));
+        assertGot(second, 2);
+        assertGotNothing(first);
+    }
+
+    @Test
+    void anUnsharedSubscriptionHasNoKeysToDecide() {
+        Worker alone = subscriber("", 0, 10, "");
+        sendKeys("a");
+        alone.retryAfter(1, 60_000);
+        assertThat(administration().list(subscription(), 0, 10).items()).isEmpty();
+        assertThatThrownBy(() -> administration().retry(subscription(), "a")).hasMessageContaining("'a' waits neither");
+        assertThatThrownBy(() -> administration().deadLetter(subscription(), "a")).hasMessageContaining("'a' waits neither");
+    }
+
+    @Test
+    void pagesSkipNoKeyWhileTheListedOnesDisappear() {
+        Worker worker = worker(PLENTY);
+        for (int number : numbers(1, 30)) send(message().key("" + number));
+        List<Integer> listed = new ArrayList<>();
+        for (String after = "0"; !after.isEmpty(); ) {
+            Page<KeyView> page = administration().list(subscription(), Integer.parseInt(after), 10);
+            for (KeyView key : page.items()) {
+                listed.add(Integer.valueOf(key.name()));
+                worker.acknowledge(Integer.parseInt(key.name()));
+            }
+            after = page.next();
+        }
+        assertThat(listed).containsExactlyInAnyOrderElementsOf(numbers(1, 30));
+    }
+}
