@@ -177,6 +177,7 @@ public final class Backlog {
                 itsMessages += cursor.unsettled(meter.end());
                 if (!limits.hasAge()) continue;
                 LaneMeter.Facts oldest = meter.head(subscription, cursor.lowWater());
+                if (oldest.bytes() == 0) continue; // nobody can consume it, so its age would refuse senders for ever
                 itsAgeMillis = Math.max(itsAgeMillis, oldest.ageMillis(nowMillis));
             }
             if (itsMessages > messages) byMessages = subscription;

@@ -146,10 +146,9 @@ final class LaneMeter {
         Facts head = heads.get(subscription);
         if (head == null || head.queueOffset != queueOffset) {
             head = read(queueOffset);
-            if (head.bytes == 0) return head; // it cannot be read now, and may be mended
             int subscriptions = lane.destination().subscriptions().size();
             if (heads.size() > 2 * subscriptions) heads.keySet().removeIf(Subscription::isGone);
-            heads.put(subscription, head);
+            if (head.bytes > 0) heads.put(subscription, head); // otherwise it cannot be read now, and may be mended
         }
         Map.Entry<Long, Long> seen = seenMillis.higherEntry(queueOffset);
         if (seen == null || head.sinceMillis > 0 && head.sinceMillis <= seen.getValue()) return head;

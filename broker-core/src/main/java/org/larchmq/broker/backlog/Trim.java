@@ -8,8 +8,9 @@ import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Subscription;
 
 /**
- * One step of dropping the oldest messages of a topic's subscriptions that are over a limit. What consumers hold is neither
- * dropped nor counted: otherwise a large prefetch would cost the newest messages. Shard thread only.
+ * One step of dropping the oldest messages of a topic's subscriptions that are over a limit. What consumers hold is never
+ * dropped, and is not counted up to the first message that waits: otherwise a large prefetch would cost the newest messages.
+ * Shard thread only.
  */
 final class Trim {
     private static final int MESSAGES_PER_STEP = 1000;

@@ -1,0 +1,133 @@
+package org.larchmq.broker.backlog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.broker.shard.OrdersQueue;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.message.BranchId;
+
+/** Dropping loses messages on purpose, so it must take the oldest ones and no more than the limit asks for. */
+class TrimTest extends OrdersQueue {
+    private final Worker slow = subscriber("slow", true, 0);
+
+    @BeforeEach
+    void dropOldest() {
+        set("limit.whenFull", "drop-oldest");
+    }
+
+    private void assertKept(Integer... numbers) {
+        pass(2_000);
+        slow.got();
+        slow.credit(PLENTY);
+        assertThat(slow.got()).containsExactlyInAnyOrder(numbers);
+    }
+
+    @Test
+    void ageDecidesAcrossPrioritiesAndModes() {
+        for (int priority : new int[] {9, 0, 4}) {
+            for (boolean persistent : new boolean[] {false, true}) {
+                send(message().priority(priority).persistent(persistent));
+                broker.advance(1);
+            }
+        }
+        set("limit.messages", 3);
+        assertKept(4, 5, 6);
+    }
+
+    @Test
+    void theNewestMessageIsKeptThoughItExceedsTheBytes() {
+        set("limit.bytes", "10KiB");
+        send(3, message().bodyBytes(50_000));
+        assertKept(3);
+    }
+
+    @Test
+    void settledGapsDoNotCountTowardsTheLimit() {
+        slow.credit(6);
+        send(6, message());
+        slow.acknowledge(2, 3, 5);
+        slow.rollBack();
+        set("limit.messages", 2);
+        assertKept(4, 6);
+    }
+
+    @Test
+    void aPreparedBranchKeepsItsMessageFromBeingDroppedAfterACrash() {
+        slow.credit(1);
+        send(4, message());
+        BranchId branch = slow.prepareBranch("x", 1);
+        set("limit.messages", 1);
+        losePower();
+        pass(2_000);
+        rollBack(branch);
+        assertGot(subscriber("slow", true, 10), 1, 4);
+    }
+
+    @Test
+    void aMessageDroppedDuringItsBackOffNeverComesAgain() {
+        set("limit.messages", 1);
+        slow.credit(1);
+        send(2, message());
+        slow.retryAfter(1, 5_000);
+        assertKept(2);
+        pass(10_000);
+        assertGotNothing(slow);
+    }
+
+    @Test
+    void messagesThatAreNotCommittedPushOutNothing() {
+        set("limit.messages", 2);
+        send(2, message());
+        stallTheDisk();
+        send(2, message());
+        pass(2_000);
+        assertThat(orders().droppedMessages()).isZero();
+        broker.releaseFlushes();
+        pass(2_000);
+        assertThat(orders().droppedMessages()).isEqualTo(2);
+    }
+
+    @Test
+    void aTimestampInTheFutureKeepsNoMessageForEver() {
+        set("limit.age", "1min");
+        send(message().stampedAhead(86_400_000));
+        pass(50_000);
+        assertThat(orders().droppedMessages()).isZero();
+        pass(20_000);
+        assertThat(orders().droppedMessages()).isOne();
+    }
+
+    @Test
+    void aDelayedMessageAgesFromItsDeliveryTime() {
+        set("limit.age", "1min");
+        send(message().dueAfter(100_000));
+        pass(150_000);
+        assertKept(1);
+    }
+
+    @Test
+    void aDamagedMessageKeepsNoOldOnesBehindIt() {
+        send(3, message());
+        set("limit.age", "1min");
+        restartWithDamageAt(0);
+        pass(200_000);
+        assertGotNothing(subscriber("slow", true, 10));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2500,1,1000", "30,100000,11"})
+    void oneStepDropsABoundedAmount(int messages, int bodyBytes, int most) {
+        send(messages, message().bodyBytes(bodyBytes));
+        set("limit.messages", 1);
+        for (int millis = 0; millis < 60; millis++) {
+            long before = orders().droppedMessages();
+            broker.advance(1);
+            assertThat(orders().droppedMessages() - before).isLessThanOrEqualTo(most);
+        }
+        assertThat(orders().unsettledMessages()).isOne();
+    }
+}
