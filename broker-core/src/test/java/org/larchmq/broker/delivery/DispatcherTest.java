@@ -6,23 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.RecordingLink;
+import org.larchmq.broker.shard.OrdersQueue;
 import org.larchmq.broker.shard.Reply;
-import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.shard.Worker;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
-import org.larchmq.store.io.SimulatedClock;
-import org.larchmq.store.io.SimulatedDisk;
 
 /** Destinations of which much is handed out share the loop's time; one of which little is wanted does not wait for them. */
-class HandOutTurnsTest {
+class DispatcherTest extends OrdersQueue {
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000 * MICRO;
     private static final long GIVING_NANOS = 5 * MICRO;
     private static final int BUSY = 20;
 
-    private final SimulatedClock clock = new SimulatedClock();
-    private final SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), clock);
 
     private SimulatedClient client() {
         SimulatedClient client = broker.connect();
@@ -141,5 +138,60 @@ class HandOutTurnsTest {
         feed.consumerReady();
         fixture.dispatcher.run();
         assertThat(fixture.clock.nanoTime() - began).isLessThan(3 * MILLI);
+    }
+
+    @Test
+    void subscriptionsThatComeAndGoLeaveNoFeeds() {
+        for (int i = 0; i < 50; i++) {
+            Worker subscriber = subscriber("s" + i, false, 1);
+            send(message());
+            subscriber.retryAfter(i + 1, 60_000);
+            subscriber.disconnect();
+        }
+        assertThat(broker.dispatcher().feeds()).isEmpty();
+        assertThat(broker.dispatcher().releaseDelayed()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aDeletedQueueIsForgottenWithItsRedeliveryDelays() {
+        Worker worker = worker(1);
+        send(message());
+        worker.retryAfter(1, 60_000);
+        worker.disconnect();
+        Subscription deleted = subscription();
+        admin("destination delete queue orders");
+
+        broker.dispatcher().feed(deleted); // as a late return does
+
+        assertThat(broker.dispatcher().feeds()).isEmpty();
+        assertThat(broker.dispatcher().releaseDelayed()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aQueueWithoutRoomForReservationsStopsNoOtherQueue() {
+        send(message());
+        producer.send(producer.queue("other"), message().persistent(false).encode(77, 0), code -> {});
+        fillTheLog();
+        Worker waiting = worker(1);
+        assertGot(workerOf("other", 1, ""), 77);
+        assertGotNothing(waiting);
+        assertThat(broker.dispatcher().lacksRoom()).isTrue();
+
+        makeRoom();
+
+        assertGot(waiting, 1);
+        assertThat(broker.dispatcher().lacksRoom()).isFalse();
+    }
+
+    @Test
+    void onlyHeldAndSettledMessagesAreKeptFromAnAdministrator() {
+        Worker worker = worker(3);
+        sendKeys("..aa.");
+        worker.acknowledge(1);
+        worker.retryAfter(2, 60_000);
+        worker(1).disconnect(); // passes over 4, and gives 5 back
+        assertThat(numbers(1, 5))
+                .filteredOn(number -> broker.dispatcher().isAvailable(subscription(), 4, number - 1, false))
+                .containsExactly(2, 4, 5);
     }
 }
