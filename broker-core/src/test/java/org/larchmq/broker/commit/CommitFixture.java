@@ -23,6 +23,15 @@ final class CommitFixture {
     }
 
     CommitFixture(DeliveryTurn handOut) {
+        CommitLog log = emptyLog(clock);
+        SendBrake brake = new SendBrake(() -> 0, 1 << 20, loop, clock);
+        CommitLedger ledger =
+                new CommitLedger(CommitPolicy.alone(Flush.SYNC, log), new TestState().state.uncommittedRows(), brake);
+        BatchWriter writer = new BatchWriter(Store.DEFAULT, log, ledger, Flusher.inline(), noCheckpoints(), clock);
+        cycle = new CommitCycle(loop, log, ledger, writer, handOut, failures::add);
+    }
+
+    static CommitLog emptyLog(SimulatedClock clock) {
         CommitLog log = new CommitLog(
                 new SimulatedDisk(1),
                 "commitlog",
@@ -31,11 +40,7 @@ final class CommitFixture {
                 SegmentHead.NONE,
                 Runnable::run);
         log.recover(0, (physicalOffset, sizeBytes, type, epoch, timestampMillis, payload) -> {});
-        SendBrake brake = new SendBrake(() -> 0, 1 << 20, loop, clock);
-        CommitLedger ledger =
-                new CommitLedger(CommitPolicy.alone(Flush.SYNC, log), new TestState().state.uncommittedRows(), brake);
-        BatchWriter writer = new BatchWriter(Store.DEFAULT, log, ledger, Flusher.inline(), noCheckpoints(), clock);
-        cycle = new CommitCycle(loop, log, ledger, writer, handOut, failures::add);
+        return log;
     }
 
     static Checkpoints noCheckpoints() {
