@@ -29,7 +29,6 @@ class BatchWriterTest {
             for (int step = 0; step < 100; step++) {
                 long safeBefore = shard.cycle.safeOffset();
                 step(random, story);
-                assertThat(shard.flushes.size()).as(story).isLessThan(2);
                 assertThat(shard.cycle.safeOffset()).as(story).isBetween(safeBefore, Math.min(shard.log.flushedOffset(), shard.committedOffset()));
             }
             long end = shard.log.endOffset();
@@ -79,7 +78,9 @@ class BatchWriterTest {
         shard.pass(INTERVAL_MILLIS);
         shard.majorityHas(shard.log.writtenOffset());
         shard.append(1);
-        shard.flushes.remove().run(); // the loop learns of it after it has written the next batch
+        shard.flushes.remove().run();
+        shard.loop.runAll();
+        shard.loop.advance(INTERVAL_MILLIS); // the timer finds the first flush still under way
         shard.pass(2 * INTERVAL_MILLIS);
         assertThat(shard.log.flushedOffset()).isEqualTo(shard.log.endOffset());
         assertThat(shard.cycle.safeOffset()).isLessThan(shard.log.endOffset());

@@ -13,7 +13,10 @@ final class SlowCommitment implements CommitPolicy {
     final SimulatedClock clock = new SimulatedClock();
     final SimulatedLoop loop = new SimulatedLoop(clock);
     final CommitLog log = CommitFixture.emptyLog(clock);
+
+    /** Each flush takes two steps: the disk has the bytes, and the loop learns of it. */
     final Queue<Runnable> flushes = new ArrayDeque<>();
+
     final CommitCycle cycle;
     private final CommitPolicy alone;
     private long majority = Long.MAX_VALUE;
@@ -22,7 +25,10 @@ final class SlowCommitment implements CommitPolicy {
         alone = CommitPolicy.alone(flush, log);
         SendBrake brake = new SendBrake(() -> 0, 1 << 20, loop, clock);
         CommitLedger ledger = new CommitLedger(this, new TestState().state.uncommittedRows(), brake);
-        Flusher flusher = Flusher.beside(flushes::add, loop);
+        Flusher flusher = (force, done) -> flushes.add(() -> {
+            force.run();
+            flushes.add(() -> done.accept(null));
+        });
         BatchWriter writer = new BatchWriter(Store.DEFAULT.with(flush), log, ledger, flusher, CommitFixture.noCheckpoints(), clock);
         cycle = new CommitCycle(loop, log, ledger, writer, CommitFixture.nobody(), failure -> {
             throw failure;

@@ -43,8 +43,7 @@ class TimingsTest {
         shard.loop.runAll();
         shard.clock.advanceNanos(1_000);
         assertThat(timings.snapshot().sendNanos().counts()).containsOnly(0L);
-        shard.flushes.remove().run();
-        shard.loop.runAll();
+        shard.pass(1);
         assertThat(timings.snapshot().sendNanos().sum()).isEqualTo(10 * 1_000);
     }
 }

@@ -169,11 +169,12 @@ class CompanionsTest extends OrdersQueue {
         assertThat(second.got()).hasSize(200).isSorted();
     }
 
-    @Test
-    void aCompanionGetsWhatCameBackBeforeWhatIsNew() {
-        worker(PLENTY, RED);
+    @ParameterizedTest
+    @ValueSource(ints = {4, 9})
+    void aCompanionGetsWhatCameBackBeforeWhatIsNew(int priority) {
         Worker companion = worker(PLENTY, BLUE);
-        send(message().tag("blue").persistent(false));
+        worker(PLENTY, RED); // looks first after the other one has had a turn
+        send(message().tag("blue").priority(priority).persistent(false));
         post(message().tag("blue").persistent(false));
         companion.giveBackUnseen(1);
         assertGot(companion, 1, 1, 2);

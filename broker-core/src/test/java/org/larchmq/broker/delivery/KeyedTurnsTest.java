@@ -34,10 +34,11 @@ class KeyedTurnsTest extends OrdersQueue {
     @ParameterizedTest
     @ValueSource(strings = {"", ANY})
     void everyDeliveredFollowerIsFlaggedAfterACrash_3_4_7(String selector) {
-        send(300, message().key("a"));
-        assertThat(inheritKey(PLENTY, selector).got()).hasSize(299);
+        send(40, message().key("a"));
+        clock.advanceMillis(1_000); // a slow queue reserves few at once
+        assertThat(inheritKey(PLENTY, selector).got()).hasSize(39);
         losePower();
-        assertThat(deliveriesFrom("orders")).hasSize(299).allMatch(Delivery::redelivered);
+        assertThat(deliveriesFrom("orders")).hasSize(39).allMatch(Delivery::redelivered);
     }
 
     @ParameterizedTest

@@ -23,6 +23,7 @@ class RedeliveriesTest extends OrdersQueue {
         send(3, message().persistent(persistent));
         worker.fail(2, 3);
         worker.fail(3);
+        worker.giveBackUnseen(1, 2, 3); // so that their deliveries follow each other
         worker.got();
         set("redelivery.delays", "3s, 1s, 2s");
         worker.rollBack();
@@ -39,6 +40,7 @@ class RedeliveriesTest extends OrdersQueue {
         send(2, message());
         worker.fail(2);
         send(message());
+        worker.giveBackUnseen(1, 2, 3); // so that their deliveries follow each other
         worker.got();
         worker.rollBack();
         assertThat(worker.gotWithCounts()).containsExactly("1x2", "3x2");
