@@ -54,6 +54,7 @@ final class DiskPages implements Pages {
         waiting.writeOrKeep(target, scratch);
         cache.remove(target);
         if (target != pageId) free(pageId);
+        cache.add(target).memory.clear().put(scratch.clear()).clear(); // the next row of it is about to move, too
         return target;
     }
 
