@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -39,6 +40,7 @@ public final class Checkpointer implements Checkpoints {
     private final Clock clock;
     private final ShardLoop loop;
     private final Executor checkpointThread;
+    private final SegmentDeletion deletion;
     private final Consumer<RuntimeException> failed;
 
     private final Map<CatalogKey, byte[]> puts = new HashMap<>();
@@ -47,6 +49,7 @@ public final class Checkpointer implements Checkpoints {
     private boolean writing;
     private boolean timerRunning;
     private boolean soon;
+    private boolean hasMoreToDelete;
     /** Checkpoints in a row that could not be written. */
     private long failures;
 
@@ -82,6 +85,7 @@ public final class Checkpointer implements Checkpoints {
         this.clock = clock;
         this.loop = loop;
         this.checkpointThread = checkpointThread;
+        this.deletion = new SegmentDeletion(store.log(), clock, checkpointThread);
         this.failed = failed;
         this.stateOffset = store.log()::endOffset;
         this.lastNanos = clock.nanoTime();
@@ -107,8 +111,8 @@ public final class Checkpointer implements Checkpoints {
         if (pending != null || writing) return;
         long end = stateOffset.getAsLong();
         boolean hasNews = end != lastOffset || failures > 0;
-        boolean keepsForOthers = deletedBefore < lastNeeded; // they may let go while nothing is written
-        boolean mayFree = keepsForOthers || keepsTooMuch.getAsBoolean();
+        boolean keepsUnneeded = deletedBefore < lastNeeded; // for other replicas, or for the next step
+        boolean mayFree = keepsUnneeded || keepsTooMuch.getAsBoolean();
         if (!hasNews && !mayFree && store.log().acceptsMessages()) return;
         long sinceMillis = (clock.nanoTime() - lastNanos) / 1_000_000;
         long intervalMillis = intervalMillis();
@@ -147,10 +151,10 @@ public final class Checkpointer implements Checkpoints {
                 millis);
     }
 
-    /** While the disk is at its high-water mark only a checkpoint can free space. */
+    /** While the disk is at its high-water mark only a checkpoint can free space. A long deletion goes on at the same pace. */
     private long intervalMillis() {
         long usual = settings.checkpointIntervalMillis();
-        return store.log().acceptsMessages() ? usual : Math.min(usual, WHEN_FULL_MILLIS);
+        return store.log().acceptsMessages() && !hasMoreToDelete ? usual : Math.min(usual, WHEN_FULL_MILLIS);
     }
 
     /** What is to happen after a checkpoint, when the segments that nothing needs any more are gone. */
@@ -220,18 +224,24 @@ public final class Checkpointer implements Checkpoints {
         if (pending == null || writing || !isSafe(pending)) return;
         writing = true;
         Pending checkpoint = pending;
-        checkpointThread.execute(() -> {
-            RuntimeException failure = null;
-            try {
-                write(checkpoint);
-            } catch (RuntimeException e) {
-                failure = e;
-            } catch (Error e) { // otherwise no other checkpoint would ever begin
-                failure = new IllegalStateException("a checkpoint could not be written: " + e, e);
-            }
-            RuntimeException result = failure;
-            loop.execute(() -> written(checkpoint, result));
-        });
+        try {
+            checkpointThread.execute(() -> writeBeside(checkpoint));
+        } catch (RejectedExecutionException stopping) {
+            writing = false; // the last checkpoint has these changes, too
+        }
+    }
+
+    private void writeBeside(Pending checkpoint) {
+        RuntimeException failure = null;
+        try {
+            write(checkpoint);
+        } catch (RuntimeException e) {
+            failure = e;
+        } catch (Error e) { // otherwise no other checkpoint would ever begin
+            failure = new IllegalStateException("a checkpoint could not be written: " + e, e);
+        }
+        RuntimeException result = failure;
+        loop.execute(() -> written(checkpoint, result));
     }
 
     private void write(Pending checkpoint) {
@@ -261,8 +271,9 @@ public final class Checkpointer implements Checkpoints {
     }
 
     private void deleteUnneeded(long oldestNeeded) {
-        deletedBefore = Math.min(oldestNeeded, neededByOthers.getAsLong());
-        store.log().deleteSegmentsBefore(deletedBefore);
+        long unneededBefore = Math.min(oldestNeeded, neededByOthers.getAsLong());
+        deletedBefore = deletion.stepTowards(unneededBefore);
+        hasMoreToDelete = deletedBefore < unneededBefore;
     }
 
     /** What could not be moved may have room by now, though nobody has written anything. */
@@ -308,7 +319,8 @@ public final class Checkpointer implements Checkpoints {
         try {
             write(checkpoint);
             store.queues().checkpointDurable();
-            deleteUnneeded(checkpoint.oldestNeeded);
+            deletedBefore = Math.min(checkpoint.oldestNeeded, neededByOthers.getAsLong());
+            store.log().deleteSegmentsBefore(deletedBefore, Runnable::run);
         } catch (StoreException e) {
             LOG.warn(
                     "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",

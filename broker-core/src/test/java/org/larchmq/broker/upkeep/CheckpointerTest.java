@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
@@ -180,6 +182,26 @@ class CheckpointerTest {
         pass(10_000);
         assertThat(looks[0]).as("what had no room then may have some now").isEqualTo(3);
         assertThat(beside).as("checkpoints without news").isEmpty();
+    }
+
+    /** A failure here would end the shard before it has stored its non-persistent messages. */
+    @Test
+    void oneThatComesDueDuringAStopIsLeftToTheLast() {
+        Executor shutDown = task -> {
+            throw new RejectedExecutionException();
+        };
+        Checkpointer stopping = new Checkpointer(SETTINGS, store, clock, loop, shutDown, failures::add);
+        create("orders");
+        flush();
+        stopping.safeUpTo(store.log().flushedOffset());
+        stopping.checkpointIfDue();
+
+        pass(SETTINGS.checkpointIntervalMillis());
+        stopping.last();
+
+        assertThat(failures).isEmpty();
+        assertThat(disk.list("catalog")).contains("anchor");
+        assertThat(namesAfterPowerLoss()).containsExactly("orders");
     }
 
     private boolean takeSoon() {

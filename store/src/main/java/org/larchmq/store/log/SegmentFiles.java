@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.Randomness;
@@ -242,18 +243,18 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /** Deletes the first segments, one durable step after the other so that no gap can appear. */
-    void deleteFirst(int count, boolean keepSpares) {
-        for (int i = 0; i < count; i++) deleteFirst(keepSpares);
+    void deleteFirst(int count, boolean keepSpares, Executor closer) {
+        for (int i = 0; i < count; i++) deleteFirst(keepSpares, closer);
     }
 
     /** In one step with its flush: before that, {@link #create} must not use the file again. */
-    private synchronized void deleteFirst(boolean keepSpares) {
+    private synchronized void deleteFirst(boolean keepSpares, Executor closer) {
         syncRetired();
         Segment[] now = segments;
         segments = Arrays.copyOfRange(now, 1, now.length);
         try {
             copies.delete(now[0]);
-            retire(now[0], keepSpares);
+            retire(now[0], keepSpares, closer);
         } catch (StoreException e) {
             segments = now; // it is still there: if it were forgotten, deleting the next one would leave a gap
             throw e;
@@ -298,12 +299,13 @@ final class SegmentFiles implements AutoCloseable {
                 .toList();
     }
 
-    private void retire(Segment segment, boolean keepSpares) {
+    private void retire(Segment segment, boolean keepSpares, Executor closer) {
         List<String> spares = spares();
         boolean fullLength = segment.endOffset() - segment.baseOffset() == segmentSizeBytes
                 && segment.allocatedTo() == segment.endOffset();
         if (!keepSpares || !fullLength || spares.size() >= MAX_SPARES) {
-            segment.delete(disk);
+            disk.delete(segment.path());
+            closer.execute(segment::close);
             return;
         }
         String name = spares.contains("spare-1") ? "spare-2" : "spare-1";
