@@ -377,7 +377,9 @@ public final class Redeliveries {
         Destination from = message.subscription().destination();
         // the permission for temporary destinations must not be a way into a queue that lasts
         if (from.kind().isTemporary()) dispatcher.forwarder().drop(message);
-        else if (!dispatcher.forwarder().giveUp(message, dispatcher.redeliveryRules().queueOf(from), why)) return;
+        else if (!dispatcher
+                .forwarder()
+                .giveUp(message, dispatcher.redeliveryRules().queueOf(from), why)) return;
         from.count(Traffic.Event.DEAD_LETTERED, 1);
     }
 

@@ -176,13 +176,7 @@ public final class CleanStop {
 
     private void store(Destination destination, Lane lane, long offset, MemoryQueue.Message message) {
         journal.append(new MessageStored()
-                .set(
-                        destination.id(),
-                        0,
-                        lane.logged().endOffset(),
-                        true,
-                        message.publisher(),
-                        forTheLog(message)));
+                .set(destination.id(), 0, lane.logged().endOffset(), true, message.publisher(), forTheLog(message)));
         for (Subscription subscription : destination.subscriptions()) remember(subscription, lane, offset);
     }
 

@@ -39,7 +39,8 @@ class RuleChangesTest {
             for (Permission each : Permission.values()) {
                 assertThat(granted.contains(Grant.of(each.toString(), queue)))
                         .isEqualTo(allows(rules, each, queue))
-                        .isEqualTo(rules.decide(ANN, each, DestinationKind.QUEUE, queue).isAllowed())
+                        .isEqualTo(rules.decide(ANN, each, DestinationKind.QUEUE, queue)
+                                .isAllowed())
                         .isEqualTo(rules.patterns(ANN, each).contains(grant.pattern()));
             }
         }
@@ -49,7 +50,8 @@ class RuleChangesTest {
     @Test
     void revokingPartOfAPatternDoesNotPretendToWork() {
         AccessRules rules = SHOP.grant("shop", Grant.of("send", "orders.#"));
-        assertThatThrownBy(() -> rules.revoke("shop", Grant.of("send", "orders.eu"))).hasMessageContaining("no rule");
+        assertThatThrownBy(() -> rules.revoke("shop", Grant.of("send", "orders.eu")))
+                .hasMessageContaining("no rule");
     }
 
     @Test
@@ -88,20 +90,27 @@ class RuleChangesTest {
 
     @Test
     void aFullRoleRefusesOnlyNewPatterns() {
-        List<Grant> grants = IntStream.range(0, 100).mapToObj(i -> Grant.of("send", "q" + i)).toList();
+        List<Grant> grants =
+                IntStream.range(0, 100).mapToObj(i -> Grant.of("send", "q" + i)).toList();
         AccessRules full = AccessRules.of(SHOP.users(), List.of(new Role("shop", grants)));
         Grant more = Grant.of("send", "more");
         assertThatThrownBy(() -> full.grant("shop", more)).hasMessageContaining("100 patterns");
-        assertThat(allows(full.grant("shop", Grant.of("browse", "q1")), Permission.BROWSE, "q1")).isTrue();
-        assertThat(allows(full.revoke("shop", grants.get(0)).grant("shop", more), Permission.SEND, "more")).isTrue();
+        assertThat(allows(full.grant("shop", Grant.of("browse", "q1")), Permission.BROWSE, "q1"))
+                .isTrue();
+        assertThat(allows(full.revoke("shop", grants.get(0)).grant("shop", more), Permission.SEND, "more"))
+                .isTrue();
     }
 
     @Test
     void atTheLimitOfUsersPasswordsCanStillChange() {
-        List<User> users = IntStream.range(0, 10_000).mapToObj(i -> User.named("u" + i)).toList();
+        List<User> users =
+                IntStream.range(0, 10_000).mapToObj(i -> User.named("u" + i)).toList();
         AccessRules full = AccessRules.of(users, List.of());
         assertThatThrownBy(() -> full.withUser("ann", user -> user)).hasMessageContaining("10000 users");
-        assertThat(full.withUser("u1", user -> user.withVerifier("new")).user("u1").verifier()).isEqualTo("new");
+        assertThat(full.withUser("u1", user -> user.withVerifier("new"))
+                        .user("u1")
+                        .verifier())
+                .isEqualTo("new");
     }
 
     @Test
@@ -113,7 +122,8 @@ class RuleChangesTest {
 
     @Test
     void aRefusalKeepsTheClientsTextOutOfItsCommand() {
-        String reason = SHOP.decide(ANN, Permission.SEND, DestinationKind.QUEUE, "$(reboot)").reason();
+        String reason = SHOP.decide(ANN, Permission.SEND, DestinationKind.QUEUE, "$(reboot)")
+                .reason();
         assertThat(reason.substring(reason.indexOf("`larchmq"))).doesNotContain("reboot");
     }
 
@@ -128,6 +138,8 @@ class RuleChangesTest {
         "queue://, empty"
     })
     void aMisleadingPatternIsRefusedWithItsReason(String pattern, String reason) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Grant.of("send", pattern)).withMessageContaining(reason);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Grant.of("send", pattern))
+                .withMessageContaining(reason);
     }
 }

@@ -26,7 +26,8 @@ class SendingSessionsTest {
     @ValueSource(longs = {1, 2, 3})
     void admissionsAgreeWithAPlainSetUnderChangingLimits(long seed) {
         Random random = new Random(seed);
-        List<Caller> connections = IntStream.range(0, 6).mapToObj(SendingSessionsTest::connection).toList();
+        List<Caller> connections =
+                IntStream.range(0, 6).mapToObj(SendingSessionsTest::connection).toList();
         Set<Session> open = new HashSet<>();
         for (int step = 0; step < 2_000; step++) {
             Session session = new Session(random.nextInt(6), random.nextInt(4));
@@ -42,9 +43,12 @@ class SendingSessionsTest {
                 }
                 default -> {
                     int most = 1 + random.nextInt(6);
-                    long used = open.stream().filter(each -> connection(each.connection).equals(caller)).count();
+                    long used = open.stream()
+                            .filter(each -> connection(each.connection).equals(caller))
+                            .count();
                     if (used < most) open.add(session);
-                    assertThat(sessions.admits(caller, session.producerId, most)).isEqualTo(open.contains(session));
+                    assertThat(sessions.admits(caller, session.producerId, most))
+                            .isEqualTo(open.contains(session));
                 }
             }
         }

@@ -15,12 +15,15 @@ class UserTest {
     void zeroLiftsOneLimitAndANegativeOneIsRefused() {
         User user = User.named("ann").withLimits(Map.of(UserLimit.CONNECTIONS, 2L, UserLimit.CONSUMERS, 3L));
         assertThat(user.withLimits(Map.of(UserLimit.CONNECTIONS, 0L)).limits()).containsOnlyKeys(UserLimit.CONSUMERS);
-        assertThatThrownBy(() -> user.withLimits(Map.of(UserLimit.CONSUMERS, -1L))).hasMessageContaining("negative");
+        assertThatThrownBy(() -> user.withLimits(Map.of(UserLimit.CONSUMERS, -1L)))
+                .hasMessageContaining("negative");
     }
 
     @Test
     void aPrintedUserShowsNoVerifier() {
-        assertThat(User.named("ann").withVerifier("secret").toString()).contains("ann").doesNotContain("secret");
+        assertThat(User.named("ann").withVerifier("secret").toString())
+                .contains("ann")
+                .doesNotContain("secret");
     }
 
     @ParameterizedTest
@@ -32,7 +35,8 @@ class UserTest {
 
     @Test
     void aNameIsMeasuredInBytes() {
-        assertThatThrownBy(() -> User.named("ö".repeat(Names.MAX_NAME_BYTES / 2 + 1))).hasMessageContaining("shorter");
+        assertThatThrownBy(() -> User.named("ö".repeat(Names.MAX_NAME_BYTES / 2 + 1)))
+                .hasMessageContaining("shorter");
     }
 
     @ParameterizedTest

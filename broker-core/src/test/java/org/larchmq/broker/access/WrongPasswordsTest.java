@@ -20,7 +20,9 @@ class WrongPasswordsTest {
 
     /** Returns how many of the wrong guesses were answered. */
     private long guess(int times, long nowNanos) {
-        return IntStream.range(0, times).filter(i -> passwords.mayTell(GUESSER, false, nowNanos)).count();
+        return IntStream.range(0, times)
+                .filter(i -> passwords.mayTell(GUESSER, false, nowNanos))
+                .count();
     }
 
     @ParameterizedTest
@@ -34,13 +36,15 @@ class WrongPasswordsTest {
     @Test
     void successfulLoginsNeitherCountNorResetTheCount() {
         guess(9, 0);
-        for (int i = 0; i < 200; i++) assertThat(passwords.mayTell(GUESSER, true, 0)).isTrue();
+        for (int i = 0; i < 200; i++)
+            assertThat(passwords.mayTell(GUESSER, true, 0)).isTrue();
         assertThat(guess(50, 0)).isEqualTo(1);
     }
 
     @Test
     void tryingManyUsersBlocksOnlyThatAddress() {
-        for (int i = 0; i < 100; i++) assertThat(passwords.mayTell(caller("user " + i, 0), false, 0)).isTrue();
+        for (int i = 0; i < 100; i++)
+            assertThat(passwords.mayTell(caller("user " + i, 0), false, 0)).isTrue();
         assertThat(passwords.isBlocked(GUESSER, 0)).isTrue();
         assertThat(passwords.isBlocked(caller("user 1", 1), 0)).isFalse();
     }

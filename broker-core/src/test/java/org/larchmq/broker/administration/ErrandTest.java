@@ -75,7 +75,9 @@ class ErrandTest extends QueryFixture {
         await(changes.set("queue://orders", "limit.messages", "1"));
         await(sendTo("orders", message(false, 4)));
         assertRefused(sendTo("orders", message()), ErrorCode.LIMIT_REACHED);
-        assertThat(await(listings.connections("", "", 9)).items()).extracting("client").containsExactly("shop");
+        assertThat(await(listings.connections("", "", 9)).items())
+                .extracting("client")
+                .containsExactly("shop");
     }
 
     @Test

@@ -59,7 +59,8 @@ class LaneMeterTest extends OrdersQueue {
         LaneMeter meter = meter(true, 1_000);
         meter.catchUp();
         for (int from : new int[] {0, 750, 899}) {
-            assertThat(bytesFrom(from, meter)).isEqualTo(IntStream.of(sizes).skip(from).sum());
+            assertThat(bytesFrom(from, meter))
+                    .isEqualTo(IntStream.of(sizes).skip(from).sum());
         }
     }
 

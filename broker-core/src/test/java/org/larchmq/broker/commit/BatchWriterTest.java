@@ -29,7 +29,9 @@ class BatchWriterTest {
             for (int step = 0; step < 100; step++) {
                 long safeBefore = shard.cycle.safeOffset();
                 step(random, story);
-                assertThat(shard.cycle.safeOffset()).as(story).isBetween(safeBefore, Math.min(shard.log.flushedOffset(), shard.committedOffset()));
+                assertThat(shard.cycle.safeOffset())
+                        .as(story)
+                        .isBetween(safeBefore, Math.min(shard.log.flushedOffset(), shard.committedOffset()));
             }
             long end = shard.log.endOffset();
             shard.majorityHas(Long.MAX_VALUE);

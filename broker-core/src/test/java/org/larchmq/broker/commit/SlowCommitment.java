@@ -29,7 +29,8 @@ final class SlowCommitment implements CommitPolicy {
             force.run();
             flushes.add(() -> done.accept(null));
         });
-        BatchWriter writer = new BatchWriter(Store.DEFAULT.with(flush), log, ledger, flusher, CommitFixture.noCheckpoints(), clock);
+        BatchWriter writer =
+                new BatchWriter(Store.DEFAULT.with(flush), log, ledger, flusher, CommitFixture.noCheckpoints(), clock);
         cycle = new CommitCycle(loop, log, ledger, writer, CommitFixture.nobody(), failure -> {
             throw failure;
         });

@@ -29,7 +29,8 @@ class BranchesByKeyTest extends OrdersQueue {
         BranchId first = worker.prepareBranch("x", 1, 3, 4);
         BranchId second = worker.prepareBranch("y", 2, 6);
         worker.endBranch("not prepared", 5);
-        assertThat(holdersIn(subscription(), "a", "b", "c", "d", "e")).containsExactly(first, second, first, null, second);
+        assertThat(holdersIn(subscription(), "a", "b", "c", "d", "e"))
+                .containsExactly(first, second, first, null, second);
     }
 
     @Test
@@ -38,16 +39,20 @@ class BranchesByKeyTest extends OrdersQueue {
         Worker other = subscriber("second", true, 1);
         sendKeys("a");
         BranchId branch = other.prepareBranch("x", 1);
-        assertThat(orders().subscriptions()).flatMap(each -> holdersIn(each, "a")).containsExactly(null, branch);
+        assertThat(orders().subscriptions())
+                .flatMap(each -> holdersIn(each, "a"))
+                .containsExactly(null, branch);
     }
 
     @Test
     void pastTwoThousandMessagesTheHolderIsJustATransaction() {
         Worker worker = worker(PLENTY);
         sendKeys(".".repeat(1_999) + "ab");
-        BranchId branch = worker.prepareBranch("x", IntStream.rangeClosed(1, 2_001).toArray());
+        BranchId branch =
+                worker.prepareBranch("x", IntStream.rangeClosed(1, 2_001).toArray());
         losePower();
-        assertThat(keys()).extracting(KeyView::name, KeyView::holder)
+        assertThat(keys())
+                .extracting(KeyView::name, KeyView::holder)
                 .containsExactlyInAnyOrder(tuple("a", "transaction " + branch), tuple("b", "transaction"));
     }
 

@@ -163,7 +163,8 @@ class CompanionsTest extends OrdersQueue {
         Worker first = worker(PLENTY, RED);
         Worker second = worker(PLENTY, BLUE);
         Random random = new Random(1);
-        for (int i = 0; i < 400; i++) post(message().tag(i % 2 == 0 ? "red" : "blue").persistent(random.nextBoolean()));
+        for (int i = 0; i < 400; i++)
+            post(message().tag(i % 2 == 0 ? "red" : "blue").persistent(random.nextBoolean()));
         broker.run();
         assertThat(first.got()).hasSize(200).isSorted();
         assertThat(second.got()).hasSize(200).isSorted();
@@ -182,8 +183,11 @@ class CompanionsTest extends OrdersQueue {
 
     @Test
     void overlappingSelectorsGetEachMessageOnce() {
-        List<Worker> workers = Stream.of(RED, ANY, "tag LIKE 'r%'", "tag IS NOT NULL").map(selector -> worker(50, selector)).toList();
+        List<Worker> workers = Stream.of(RED, ANY, "tag LIKE 'r%'", "tag IS NOT NULL")
+                .map(selector -> worker(50, selector))
+                .toList();
         send(200, message().tag("red"));
-        assertThat(workers.stream().flatMap(worker -> worker.got().stream()).sorted()).isEqualTo(numbers(1, 200));
+        assertThat(workers.stream().flatMap(worker -> worker.got().stream()).sorted())
+                .isEqualTo(numbers(1, 200));
     }
 }

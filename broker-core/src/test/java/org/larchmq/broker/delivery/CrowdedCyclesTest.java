@@ -66,7 +66,9 @@ class CrowdedCyclesTest extends OrdersQueue {
         for (int step = 0; step < 600; step++) step(members.get(random.nextInt(members.size())));
 
         finishWork();
-        assertThat(waiting).as("wanted and not delivered").noneMatch(number -> members.stream().anyMatch(member -> wants(member, number)));
+        assertThat(waiting)
+                .as("wanted and not delivered")
+                .noneMatch(number -> members.stream().anyMatch(member -> wants(member, number)));
         join(new Wish("", "red blue green"));
         finishWork();
         assertThat(orders().unsettledMessages()).isZero();
@@ -89,8 +91,18 @@ class CrowdedCyclesTest extends OrdersQueue {
     private void postAny() {
         int timeToLive = random.nextInt(3) == 0 ? 1 + random.nextInt(100) : 0;
         long expiresAt = timeToLive == 0 ? Long.MAX_VALUE : clock.currentTimeMillis() + timeToLive;
-        Sent next = new Sent("key " + random.nextInt(3), TAGS[random.nextInt(3)], random.nextInt(8) == 0 ? 9 : 4, random.nextInt(4) > 0, expiresAt);
-        int number = post(message().key(next.key).tag(next.tag).priority(next.priority).persistent(next.persistent).expiresAfter(timeToLive));
+        Sent next = new Sent(
+                "key " + random.nextInt(3),
+                TAGS[random.nextInt(3)],
+                random.nextInt(8) == 0 ? 9 : 4,
+                random.nextInt(4) > 0,
+                expiresAt);
+        int number = post(message()
+                .key(next.key)
+                .tag(next.tag)
+                .priority(next.priority)
+                .persistent(next.persistent)
+                .expiresAfter(timeToLive));
         sent.put(number, next);
         waiting.add(number);
     }
@@ -114,9 +126,13 @@ class CrowdedCyclesTest extends OrdersQueue {
     private void check(Member taker, Delivery delivery) {
         int number = (int) delivery.messageSequence();
         Sent message = sent.get(number);
-        assertThat(waiting.remove(number) && wants(taker, number)).as("%d waits and is wanted", number).isTrue();
-        assertThat(waiting.headSet(number)).as("overtaken by %d for %s", number, taker.wish)
-                .filteredOn(older -> sent.get(older).isInLineWith(message) && wants(taker, older)).isEmpty();
+        assertThat(waiting.remove(number) && wants(taker, number))
+                .as("%d waits and is wanted", number)
+                .isTrue();
+        assertThat(waiting.headSet(number))
+                .as("overtaken by %d for %s", number, taker.wish)
+                .filteredOn(older -> sent.get(older).isInLineWith(message) && wants(taker, older))
+                .isEmpty();
         assertThat(members.stream().filter(other -> other != taker).flatMap(other -> other.held.values().stream()))
                 .as("held by others, with the key of %d", number)
                 .noneMatch(held -> sent.get(held).key.equals(message.key));
@@ -134,7 +150,9 @@ class CrowdedCyclesTest extends OrdersQueue {
         if (member.held.isEmpty()) return;
         long sequence = member.held.firstKey();
         String key = sent.get(member.held.get(sequence)).key;
-        member.held.values().stream().filter(number -> sent.get(number).key.equals(key)).forEach(waiting::add);
+        member.held.values().stream()
+                .filter(number -> sent.get(number).key.equals(key))
+                .forEach(waiting::add);
         member.held.values().removeIf(waiting::contains);
         member.client.giveBackWithFollowers(reply -> {}, new long[] {Worker.ID, sequence, 1});
     }

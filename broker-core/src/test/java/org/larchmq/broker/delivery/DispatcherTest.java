@@ -20,7 +20,6 @@ class DispatcherTest extends OrdersQueue {
     private static final long GIVING_NANOS = 5 * MICRO;
     private static final int BUSY = 20;
 
-
     private SimulatedClient client() {
         SimulatedClient client = broker.connect();
         client.whileGiven = () -> clock.advanceNanos(GIVING_NANOS);

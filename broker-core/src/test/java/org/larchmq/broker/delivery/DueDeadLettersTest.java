@@ -45,7 +45,9 @@ class DueDeadLettersTest extends OrdersQueue {
         }
         for (int batch = 1; batch <= 3; batch++) {
             batchBytes = 0;
-            assertThat(due.isBusy(subscription())).as("a new one must not overtake").isTrue();
+            assertThat(due.isBusy(subscription()))
+                    .as("a new one must not overtake")
+                    .isTrue();
             due.goOn();
             assertThat(copied).isEqualTo(numbers(1, batch));
         }
@@ -112,7 +114,8 @@ class DueDeadLettersTest extends OrdersQueue {
         set("redelivery.maxDeliveries", 1);
         Worker worker = worker(PLENTY);
         send(MESSAGES, message().bodyBytes(100_000));
-        BranchId branch = worker.prepareBranch("x", IntStream.rangeClosed(1, MESSAGES).toArray());
+        BranchId branch =
+                worker.prepareBranch("x", IntStream.rangeClosed(1, MESSAGES).toArray());
         producer.rollbackBranch(branch, reply -> {});
         assertThat(orders().unsettledMessages()).isPositive();
         assertThat(numbersIn("DLQ")).isEqualTo(numbers(1, MESSAGES));

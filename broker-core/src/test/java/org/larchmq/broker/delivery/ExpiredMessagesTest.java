@@ -34,7 +34,9 @@ class ExpiredMessagesTest extends OrdersQueue {
         worker.retryAfter(1, 30_000);
         assertKeptOnce(1);
         assertGot(worker, 1, 1);
-        assertThat(deliveriesFrom("expired").get(0).trail()).extracting(Trail::reason, Trail::attempts).containsExactly("expired", 2);
+        assertThat(deliveriesFrom("expired").get(0).trail())
+                .extracting(Trail::reason, Trail::attempts)
+                .containsExactly("expired", 2);
     }
 
     @Test
@@ -89,7 +91,9 @@ class ExpiredMessagesTest extends OrdersQueue {
         send(message().dueAfter(1_000).expiresAfter(5_000));
         subscriber("late", true, 0);
         pass(60_000);
-        assertThat(deliveriesFrom("expired")).extracting(each -> each.trail().subscription()).containsExactly("early");
+        assertThat(deliveriesFrom("expired"))
+                .extracting(each -> each.trail().subscription())
+                .containsExactly("early");
         assertThat(orders().unsettledMessages()).isZero();
     }
 }

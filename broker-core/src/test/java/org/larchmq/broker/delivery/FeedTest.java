@@ -104,7 +104,11 @@ class FeedTest extends OrdersQueue {
     @Test
     void delaysOfAllPrioritiesAndBothModesEndInTheirOwnTime() {
         Worker worker = worker(10);
-        send(message().priority(9), message().persistent(false), message().priority(0), message().key("a"));
+        send(
+                message().priority(9),
+                message().persistent(false),
+                message().priority(0),
+                message().key("a"));
         worker.got();
         for (int number = 1; number <= 4; number++) worker.retryAfter(number, 1_000L * (5 - number));
         for (int number = 4; number >= 1; number--) {

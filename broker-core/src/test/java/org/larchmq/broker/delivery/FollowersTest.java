@@ -37,7 +37,8 @@ class FollowersTest extends OrdersQueue {
     void theAnswerComesBeforeAnythingIsDeliveredAgain() {
         Worker worker = holderOf("aa");
         List<Integer> deliveredBefore = new ArrayList<>();
-        worker.client.giveBackWithFollowers(reply -> deliveredBefore.add(worker.got().size()), worker.deliveriesOf(1));
+        worker.client.giveBackWithFollowers(
+                reply -> deliveredBefore.add(worker.got().size()), worker.deliveriesOf(1));
         broker.run();
         assertThat(deliveredBefore).containsExactly(0);
         assertGot(worker, 1, 2);
@@ -49,7 +50,10 @@ class FollowersTest extends OrdersQueue {
         sendKeys("abcabc");
         Worker second = worker(20);
         first.fail(1, 3);
-        assertThat(second.got()).containsExactlyInAnyOrder(1, 3, 4, 6).containsSubsequence(1, 4).containsSubsequence(3, 6);
+        assertThat(second.got())
+                .containsExactlyInAnyOrder(1, 3, 4, 6)
+                .containsSubsequence(1, 4)
+                .containsSubsequence(3, 6);
     }
 
     @Test

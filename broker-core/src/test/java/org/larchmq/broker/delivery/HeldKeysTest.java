@@ -38,7 +38,10 @@ class HeldKeysTest extends OrdersQueue {
     @Test
     void equalOffsetsOfOtherLanesFreeNoKey() {
         Worker holder = worker(3);
-        send(message().key("a"), message().key("b").persistent(false), message().key("c").priority(5));
+        send(
+                message().key("a"),
+                message().key("b").persistent(false),
+                message().key("c").priority(5));
         Worker waiting = worker(10);
         sendKeys("abc");
         holder.acknowledge(2);

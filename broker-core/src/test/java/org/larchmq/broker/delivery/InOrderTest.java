@@ -108,7 +108,9 @@ class InOrderTest extends OrdersQueue {
     void nonPersistentMessagesThatACrashTookFromTheLogAreSettled(String selector) {
         restartWithLittleMemory();
         send(20, message().persistent(false).bodyBytes(100_000));
-        assertThat(orders().lane(4).logged().endOffset()).as("logged for want of memory").isPositive();
+        assertThat(orders().lane(4).logged().endOffset())
+                .as("logged for want of memory")
+                .isPositive();
         send(message());
         losePower();
         assertGot(worker(PLENTY, selector), 21);

@@ -116,7 +116,8 @@ class KeyAdministrationTest extends OrdersQueue {
         Worker second = park(subscriber("second", true, 10));
         first.fail(1);
         first.got();
-        broker.administer(administrator -> administrator.changes().decideKey(new KeyOwner(true, "second", ""), "a", true));
+        broker.administer(
+                administrator -> administrator.changes().decideKey(new KeyOwner(true, "second", ""), "a", true));
         assertGot(second, 2);
         assertGotNothing(first);
     }
@@ -128,7 +129,8 @@ class KeyAdministrationTest extends OrdersQueue {
         alone.retryAfter(1, 60_000);
         assertThat(administration().list(subscription(), 0, 10).items()).isEmpty();
         assertThatThrownBy(() -> administration().retry(subscription(), "a")).hasMessageContaining("'a' waits neither");
-        assertThatThrownBy(() -> administration().deadLetter(subscription(), "a")).hasMessageContaining("'a' waits neither");
+        assertThatThrownBy(() -> administration().deadLetter(subscription(), "a"))
+                .hasMessageContaining("'a' waits neither");
     }
 
     @Test

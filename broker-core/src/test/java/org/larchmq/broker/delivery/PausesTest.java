@@ -43,7 +43,9 @@ class PausesTest extends OrdersQueue {
         Worker worker = worker(1);
         send(message());
         set("redelivery.maxDeliveries", 7);
-        assertThat(broker.answer(then -> producer.admin("destination set queue://orders\tpaused\tperhaps", then)).text()).isNotEmpty();
+        assertThat(broker.answer(then -> producer.admin("destination set queue://orders\tpaused\tperhaps", then))
+                        .text())
+                .isNotEmpty();
         assertGotNothing(worker);
         admin("destination unset queue://orders\tpaused");
         assertGot(worker, 1);

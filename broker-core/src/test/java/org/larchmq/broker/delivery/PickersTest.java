@@ -69,7 +69,9 @@ class PickersTest extends OrdersQueue {
         long logEnd = broker.shard.log().endOffset();
         Worker staying = worker(10, RED);
         leaving.disconnect();
-        assertThat(broker.shard.log().endOffset()).as("nothing is reserved twice").isEqualTo(logEnd);
+        assertThat(broker.shard.log().endOffset())
+                .as("nothing is reserved twice")
+                .isEqualTo(logEnd);
         broker.releaseFlushes();
         broker.run();
         assertThat(staying.gotWithCounts()).containsExactly("1x1", "2x1", "3x1");

@@ -37,7 +37,9 @@ class ReturnNotesTest {
         addSeenBy(2_000, 4, false, quick, slow);
         RecentReturns unread = addSeenBy(1_000, priority, inMemory, quick);
         assertThat(unread.begin()).isZero();
-        assertThat(LongStream.range(0, unread.end())).hasSize(1_000).allMatch(number -> unread.queueOffset(number) == number);
+        assertThat(LongStream.range(0, unread.end()))
+                .hasSize(1_000)
+                .allMatch(number -> unread.queueOffset(number) == number);
     }
 
     @Test

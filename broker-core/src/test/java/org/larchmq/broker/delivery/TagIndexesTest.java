@@ -86,7 +86,9 @@ class TagIndexesTest extends OrdersQueue {
     void nonPersistentMessagesThatACrashTookAreNotFound() {
         restartWithLittleMemory();
         send(2 * DEEP, message().tag("red").persistent(false).bodyBytes(4_000));
-        assertThat(orders().lane(4).logged().endOffset()).as("logged for want of memory").isGreaterThan(DEEP);
+        assertThat(orders().lane(4).logged().endOffset())
+                .as("logged for want of memory")
+                .isGreaterThan(DEEP);
         send(message().tag("red"));
         losePower();
         assertGot(askFor("red"), 2 * DEEP + 1);

@@ -58,7 +58,8 @@ class SessionGuardTest extends GuardFixture {
         int own = alice.handle(DestinationKind.TEMPORARY_QUEUE, "");
         send(other, own);
         allowOnly("consume", "#");
-        assertThat(broker.receipt(then -> alice.sendLarge(0, own, message(50_000), then))).isEqualTo(ErrorCode.OK);
+        assertThat(broker.receipt(then -> alice.sendLarge(0, own, message(50_000), then)))
+                .isEqualTo(ErrorCode.OK);
         assertThat(send(other, own)).isEqualTo(ErrorCode.AUTHORIZATION);
     }
 

@@ -68,7 +68,9 @@ class KeyTest {
         row(line, 5, false, 3);
         assertThat(key.isFirst(logged(9), line)).isTrue();
         row(line, 4, true, 1);
-        assertThat(key.isFirst(logged(9), line)).as("the one in memory may be older").isFalse();
+        assertThat(key.isFirst(logged(9), line))
+                .as("the one in memory may be older")
+                .isFalse();
     }
 
     @Test

@@ -93,8 +93,8 @@ class DestinationPolicyTest {
 
     @Test
     void aPauseOfAllDestinationsHoldsUntilOneIsResumed() {
-        var allPaused =
-                new BrokerSettings.Destinations(true, Map.of(DestinationSettings.PAUSED, "true"), DestinationRules.NONE);
+        var allPaused = new BrokerSettings.Destinations(
+                true, Map.of(DestinationSettings.PAUSED, "true"), DestinationRules.NONE);
         DestinationPolicy paused = new DestinationPolicy(allPaused, shard.state.settings());
         Destination orders = shard.queue("orders");
         assertThat(paused.isPaused(orders)).isTrue();

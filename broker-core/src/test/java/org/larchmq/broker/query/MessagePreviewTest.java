@@ -23,7 +23,8 @@ class MessagePreviewTest extends QueryFixture {
     void aPreviewIsCutAndTellsTheWholeSize(int wantedBytes, int copiedBytes) {
         byte[] message = delayedBy(60_000);
         publish("prices", message);
-        StoredView view = await(administrator.delayedMessage(FIRST, wantedBytes)).orElseThrow();
+        StoredView view =
+                await(administrator.delayedMessage(FIRST, wantedBytes)).orElseThrow();
         assertThat(view.bodyBytes()).isEqualTo(100);
         assertThat(view.encoded()).isEqualTo(ByteBuffer.wrap(message, 0, message.length - 100 + copiedBytes));
     }
@@ -51,9 +52,12 @@ class MessagePreviewTest extends QueryFixture {
         client.closeConsumer(1, 0, reply -> {});
         for (int priority : new int[] {4, 9, 4, 9}) publish("prices", message(true, priority));
         MessageListing listing = administrator.messages();
-        assertThat(listing.ofSubscription("shop", "urgent", MessageListing.FIRST, 9, 0).items())
+        assertThat(listing.ofSubscription("shop", "urgent", MessageListing.FIRST, 9, 0)
+                        .items())
                 .extracting(view -> MessageLayout.sequence(view.encoded(), 0))
                 .containsExactly(2L, 4L);
-        assertThat(listing.ofSubscription("other", "urgent", MessageListing.FIRST, 9, 0).items()).isEmpty();
+        assertThat(listing.ofSubscription("other", "urgent", MessageListing.FIRST, 9, 0)
+                        .items())
+                .isEmpty();
     }
 }

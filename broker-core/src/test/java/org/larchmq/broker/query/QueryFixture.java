@@ -46,7 +46,8 @@ public abstract class QueryFixture {
     }
 
     protected void send(String queue, byte[] message) {
-        assertThat(broker.receipt(then -> client.send(client.queue(queue), message, then))).isEqualTo(ErrorCode.OK);
+        assertThat(broker.receipt(then -> client.send(client.queue(queue), message, then)))
+                .isEqualTo(ErrorCode.OK);
     }
 
     protected void publish(String topic, byte[] message) {
@@ -66,6 +67,7 @@ public abstract class QueryFixture {
     protected void assertRefused(CompletableFuture<?> result, ErrorCode code) {
         assertThatThrownBy(() -> await(result))
                 .cause()
-                .isInstanceOfSatisfying(ProtocolException.class, e -> assertThat(e.code()).isEqualTo(code));
+                .isInstanceOfSatisfying(
+                        ProtocolException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 }

@@ -23,7 +23,10 @@ class RankingTest {
     private final List<Item> sorted = Stream.generate(
                     () -> new Item(FIGURES[random.nextInt(4)], NAMES[random.nextInt(6)], random.nextLong()))
             .limit(60)
-            .sorted(Comparator.comparingLong(Item::figure).reversed().thenComparing(Item::name).thenComparing(Item::id))
+            .sorted(Comparator.comparingLong(Item::figure)
+                    .reversed()
+                    .thenComparing(Item::name)
+                    .thenComparing(Item::id))
             .toList();
     private final List<Item> present = new ArrayList<>(sorted);
 
@@ -60,6 +63,8 @@ class RankingTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "1:2", "::", "1:x:a", "9223372036854775808:1:a"})
     void aMangledPositionIsRefusedWithTheRemedy(String after) {
-        assertThatIllegalArgumentException().isThrownBy(() -> new Ranking<>(after, 1)).withMessageContaining("'next'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Ranking<>(after, 1))
+                .withMessageContaining("'next'");
     }
 }

@@ -57,7 +57,8 @@ class BrokerSettingsTest {
 
     @Test
     void aSegmentSizeThatTheLogWouldRefuseIsRefusedByName() {
-        assertThatThrownBy(() -> make("store.segmentSize", 10_000_001)).hasMessage("store.segmentSize must be a multiple of 8, is 10000001");
+        assertThatThrownBy(() -> make("store.segmentSize", 10_000_001))
+                .hasMessage("store.segmentSize must be a multiple of 8, is 10000001");
     }
 
     private static void make(String name, long value) {
@@ -68,7 +69,8 @@ class BrokerSettingsTest {
             case "store.segmentSize" -> store(100, value, 10_000);
             case "store.checkpointInterval" -> store(100, 0, (int) value);
             case "network.port" -> network.withPort((int) value);
-            case "network.heartbeat" -> new Network("127.0.0.1", 0, 1, 1, 100, (int) value, 1 << 20, 0, LoopTuning.DEFAULT);
+            case "network.heartbeat" ->
+                new Network("127.0.0.1", 0, 1, 1, 100, (int) value, 1 << 20, 0, LoopTuning.DEFAULT);
             case "network.sendWindow" ->
                 new Network(
                         "127.0.0.1",

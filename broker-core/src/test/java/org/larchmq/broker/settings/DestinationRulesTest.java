@@ -44,7 +44,9 @@ class DestinationRulesTest {
             assertThat(rules.of(false, name))
                     .as(name)
                     .extracting(rule -> rule.pattern().name())
-                    .isEqualTo(patterns.stream().filter(pattern -> matches(pattern, name)).toList());
+                    .isEqualTo(patterns.stream()
+                            .filter(pattern -> matches(pattern, name))
+                            .toList());
         }
     }
 

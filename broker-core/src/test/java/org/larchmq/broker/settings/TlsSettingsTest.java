@@ -24,7 +24,8 @@ class TlsSettingsTest {
     @ParameterizedTest
     @EnumSource(names = {"ASKED", "REQUIRED"})
     void clientCertificatesNeverFallBackOnTheSystemsTrust(TlsSettings.ClientCertificates wanted) {
-        assertThatThrownBy(() -> new TlsSettings(0, WITHOUT_TRUST, wanted, false)).hasMessageContaining("tls.trust");
+        assertThatThrownBy(() -> new TlsSettings(0, WITHOUT_TRUST, wanted, false))
+                .hasMessageContaining("tls.trust");
         assertThatThrownBy(() -> new TlsSettings(0, null, wanted, false)).hasMessageContaining("tls.trust");
     }
 }

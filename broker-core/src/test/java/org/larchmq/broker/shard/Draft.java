@@ -59,7 +59,8 @@ public final class Draft {
     public byte[] encode(long number, long nowMillis) {
         long expiration = timeToLiveMillis == 0 ? 0 : nowMillis + timeToLiveMillis;
         long due = delayMillis == 0 ? 0 : nowMillis + delayMillis;
-        byte[] message = SimulatedClient.message(7, number, new byte[bodyBytes], persistent, priority, expiration, tag, due);
+        byte[] message =
+                SimulatedClient.message(7, number, new byte[bodyBytes], persistent, priority, expiration, tag, due);
         ByteBuffer.wrap(message).putLong(MessageLayout.TIMESTAMP, nowMillis + clockErrorMillis);
         if (tag != null) message = SimulatedClient.tagged(tag, message);
         return key == null ? message : SimulatedClient.keyed(key, message);

@@ -132,7 +132,9 @@ public abstract class OrdersQueue {
     }
 
     protected final List<Integer> numbersIn(String queue) {
-        return deliveriesFrom(queue).stream().map(delivery -> (int) delivery.messageSequence()).toList();
+        return deliveriesFrom(queue).stream()
+                .map(delivery -> (int) delivery.messageSequence())
+                .toList();
     }
 
     protected final void commit(BranchId prepared) {
@@ -170,7 +172,8 @@ public abstract class OrdersQueue {
     }
 
     protected final List<KeyView> keys() {
-        KeyOwner owner = new KeyOwner(kind.isTopic(), kind.isTopic() ? subscription().terms().name() : "orders", "");
+        KeyOwner owner = new KeyOwner(
+                kind.isTopic(), kind.isTopic() ? subscription().terms().name() : "orders", "");
         return broker.shard.administrator().keys(owner, 0, PLENTY).items();
     }
 

@@ -33,7 +33,9 @@ public final class Worker {
 
     /** Returns the new messages as "number x delivery count"; see {@link #got}. */
     public List<String> gotWithCounts() {
-        return takeNew().map(delivery -> delivery.messageSequence() + "x" + delivery.count()).toList();
+        return takeNew()
+                .map(delivery -> delivery.messageSequence() + "x" + delivery.count())
+                .toList();
     }
 
     private Stream<Delivery> takeNew() {
@@ -46,7 +48,9 @@ public final class Worker {
     public long[][] deliveriesOf(int... numbers) {
         Map<Integer, Long> latest = new HashMap<>();
         client.deliveries.forEach(delivery -> latest.put((int) delivery.messageSequence(), delivery.sequence()));
-        return IntStream.of(numbers).mapToObj(number -> new long[] {ID, latest.get(number), 1}).toArray(long[][]::new);
+        return IntStream.of(numbers)
+                .mapToObj(number -> new long[] {ID, latest.get(number), 1})
+                .toArray(long[][]::new);
     }
 
     /** Returns one range of all deliveries so far. */
@@ -95,7 +99,8 @@ public final class Worker {
     public BranchId endBranch(String name, int... numbers) {
         BranchId id = new BranchId(1, name.getBytes(StandardCharsets.UTF_8), new byte[0]);
         client.startBranch(id, false, ++transactions, 0, reply -> {});
-        Reply ended = broker.answer(then -> client.endBranch(id, false, List.of(), List.of(), then, deliveriesOf(numbers)));
+        Reply ended =
+                broker.answer(then -> client.endBranch(id, false, List.of(), List.of(), then, deliveriesOf(numbers)));
         assertThat(ended.text()).isEmpty();
         return id;
     }

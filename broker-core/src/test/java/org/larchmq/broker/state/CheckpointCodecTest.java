@@ -26,13 +26,22 @@ class CheckpointCodecTest {
 
     static List<String> sections() {
         return List.of(
-                "shard", "members", "transactions", "producers", "branches", "destination", "settings", "access", "large",
+                "shard",
+                "members",
+                "transactions",
+                "producers",
+                "branches",
+                "destination",
+                "settings",
+                "access",
+                "large",
                 "outcomes");
     }
 
     private void assertSameAsTheRun(ShardState restored) {
         assertThat(StateText.ofRecovered(restored)).isEqualTo(StateText.ofRecovered(shard.state));
-        assertThat(restored.openTransactions().all()).isEqualTo(shard.state.openTransactions().all());
+        assertThat(restored.openTransactions().all())
+                .isEqualTo(shard.state.openTransactions().all());
         assertThat(restored.settings().access().under("")).containsOnlyKeys("rules/whole");
         assertThat(restored.oldestNeeded(shard.logEnd())).isEqualTo(shard.state.oldestNeeded(shard.logEnd()));
     }

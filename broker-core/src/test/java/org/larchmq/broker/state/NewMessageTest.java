@@ -17,7 +17,8 @@ import org.larchmq.message.MessageRef;
 
 /** One object serves all messages, so nothing of one message may reach the next. */
 class NewMessageTest {
-    private static final StagedMessage EVERYTHING_SET = new StagedMessage(9, 8, true, true, 700, 60, 5, 44, 3_000, 2, 1);
+    private static final StagedMessage EVERYTHING_SET =
+            new StagedMessage(9, 8, true, true, 700, 60, 5, 44, 3_000, 2, 1);
 
     private final NewMessage used = new NewMessage().set(EVERYTHING_SET);
 
@@ -28,7 +29,9 @@ class NewMessageTest {
     @Test
     void aSentMessageInheritsNothingFromTheOneBefore() {
         NewMessage fresh = new NewMessage().set(1, false, message(0, 0)).at(4096, 96);
-        assertThat(used.set(1, false, message(0, 0)).at(4096, 96)).usingRecursiveComparison().isEqualTo(fresh);
+        assertThat(used.set(1, false, message(0, 0)).at(4096, 96))
+                .usingRecursiveComparison()
+                .isEqualTo(fresh);
     }
 
     @Test

@@ -33,7 +33,8 @@ class ProducerSharesTest {
     }
 
     private List<Long> sendUnderNewIds(String user, int count) {
-        List<Long> ids = LongStream.rangeClosed(lastId + 1, lastId + count).boxed().toList();
+        List<Long> ids =
+                LongStream.rangeClosed(lastId + 1, lastId + count).boxed().toList();
         lastId += count;
         ids.forEach(id -> send(user, id));
         return ids;

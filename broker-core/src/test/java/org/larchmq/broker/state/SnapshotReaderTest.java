@@ -86,6 +86,7 @@ class SnapshotReaderTest {
 
     @Test
     void aHeadThatEndsInsideARecordIsRefused() {
-        assertThatThrownBy(() -> readWhole(Arrays.copyOf(HEAD, HEAD.length - 1))).isInstanceOf(ProtocolException.class);
+        assertThatThrownBy(() -> readWhole(Arrays.copyOf(HEAD, HEAD.length - 1)))
+                .isInstanceOf(ProtocolException.class);
     }
 }

@@ -42,7 +42,10 @@ class StagedRowsTest {
                 int index = random.nextInt(3 * model.size() + 1);
                 if (index < model.size()) assertThat(rows.set(index, message)).isEqualTo(model.set(index, message));
                 else assertThat(rows.add(message)).isEqualTo(model.add(message));
-                assertThat(model.stream().mapToLong(StagedMessage::physicalOffset).min()).hasValue(rows.oldestOffset());
+                assertThat(model.stream()
+                                .mapToLong(StagedMessage::physicalOffset)
+                                .min())
+                        .hasValue(rows.oldestOffset());
             }
             assertThat(rows).isEqualTo(model);
         }
@@ -52,8 +55,9 @@ class StagedRowsTest {
     @ValueSource(ints = {0, 1, 15, 16, 63, 64})
     void theFirstDelayMayComeJustAsTheRowsGrow(int position) {
         Random random = new Random(position);
-        List<StagedMessage> messages =
-                IntStream.range(0, 70).mapToObj(i -> message(random, i == position)).toList();
+        List<StagedMessage> messages = IntStream.range(0, 70)
+                .mapToObj(i -> message(random, i == position))
+                .toList();
         rows.addAll(messages);
         assertThat(rows).isEqualTo(messages);
     }

@@ -20,7 +20,8 @@ import org.larchmq.store.catalog.CatalogKey;
 /** What every part of the state must keep to. A new part is tested here without being named. */
 class StatePartTest {
     static Stream<Named<StatePart>> parts() {
-        return FullState.of(1).state.parts().stream().map(part -> Named.of(part.getClass().getSimpleName(), part));
+        return FullState.of(1).state.parts().stream()
+                .map(part -> Named.of(part.getClass().getSimpleName(), part));
     }
 
     private static CheckpointCodec.Changed checkpoint(StatePart part) {
@@ -31,14 +32,19 @@ class StatePartTest {
 
     @Test
     void noTwoPartsShareASection() {
-        assertThat(new TestState().state.parts()).flatExtracting(StatePart::sections).doesNotHaveDuplicates();
+        assertThat(new TestState().state.parts())
+                .flatExtracting(StatePart::sections)
+                .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
     @MethodSource("parts")
     void aPartTouchesOnlyItsOwnSections(StatePart part) {
         CheckpointCodec.Changed changed = checkpoint(part);
-        assertThat(changed.puts().keySet()).isNotEmpty().extracting(CatalogKey::section).isSubsetOf(part.sections());
+        assertThat(changed.puts().keySet())
+                .isNotEmpty()
+                .extracting(CatalogKey::section)
+                .isSubsetOf(part.sections());
         assertThat(changed.deletes()).extracting(CatalogKey::section).isSubsetOf(part.sections());
     }
 
@@ -48,7 +54,10 @@ class StatePartTest {
         checkpoint(part);
         CheckpointCodec.Changed again = checkpoint(part);
         assertThat(again.deletes()).isEmpty();
-        assertThat(again.puts().values().stream().mapToInt(record -> record.length).sum()).isLessThan(64);
+        assertThat(again.puts().values().stream()
+                        .mapToInt(record -> record.length)
+                        .sum())
+                .isLessThan(64);
     }
 
     @ParameterizedTest
@@ -81,7 +90,8 @@ class StatePartTest {
     void writingAHeadTakesNothingFromTheNextCheckpoint() {
         TestState withHead = FullState.of(2);
         withHead.beginSegment();
-        assertThat(withHead.checkpoint().keySet()).isEqualTo(FullState.of(2).checkpoint().keySet());
+        assertThat(withHead.checkpoint().keySet())
+                .isEqualTo(FullState.of(2).checkpoint().keySet());
     }
 
     /** Another thread writes the records while the shard goes on. */

@@ -52,7 +52,8 @@ class SubscriptionsTest {
         int count = 1 << 12;
         for (int id = count; id < 2 * count; id++) add(id, "", colliding(id), true);
 
-        for (int id = count; id < 2 * count; id++) assertThat(subscriptions.find(true, "", colliding(id)).id()).isEqualTo(id);
+        for (int id = count; id < 2 * count; id++)
+            assertThat(subscriptions.find(true, "", colliding(id)).id()).isEqualTo(id);
     }
 
     private static String colliding(int number) {
