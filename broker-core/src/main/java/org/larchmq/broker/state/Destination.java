@@ -29,6 +29,7 @@ public final class Destination {
     private int slot;
     private Traffic traffic; // null while nothing has happened
     private boolean changedSinceCheckpoint = true;
+    private boolean isGone;
 
     Destination(int id, DestinationKind kind, String name) {
         this.id = id;
@@ -61,6 +62,17 @@ public final class Destination {
         return kind.isTopic();
     }
 
+    /** Whether it was deleted. */
+    public boolean isGone() {
+        return isGone;
+    }
+
+    /** Ends it and its subscriptions. */
+    void end() {
+        isGone = true;
+        subscriptions.forEach(Subscription::end);
+    }
+
     /** The time that handing out its messages may take at once. */
     public Earnings.Account earned() {
         return earned;
@@ -87,6 +99,7 @@ public final class Destination {
 
     void remove(Subscription subscription) {
         if (!subscriptions.remove(subscription)) return;
+        for (Lane lane : lanes) if (lane != null) lane.forget(subscription);
         if (subscription.isDurable()) durableSubscriptions--;
         if (subscription.terms().noLocal()) noLocalSubscriptions--;
     }

@@ -22,6 +22,9 @@ public final class Lane {
     private long volatileLostBelow;
     private EarlyRows early;
 
+    /** The subscription that {@link #nextWaiting} last found furthest behind; null for none. It usually still is. */
+    private Subscription slowest;
+
     Lane(Destination destination, int priority, ConsumeQueue logged, MemoryBudget budget) {
         this.destination = destination;
         this.priority = priority;
@@ -100,11 +103,19 @@ public final class Lane {
     public long nextWaiting(long queueOffset) {
         long from = Math.max(queueOffset, logged.startOffset());
         long next = logged.endOffset();
+        if (slowest != null) next = Math.min(next, slowest.logged(priority).firstUnsettledFrom(from));
         List<Subscription> all = destination.subscriptions();
-        for (int i = 0; i < all.size(); i++) {
-            next = Math.min(next, all.get(i).logged(priority).firstUnsettledFrom(from));
+        for (int i = 0; i < all.size() && next > from; i++) {
+            long first = all.get(i).logged(priority).firstUnsettledFrom(from);
+            if (first >= next) continue;
+            next = first;
+            slowest = all.get(i);
         }
         return next;
+    }
+
+    void forget(Subscription removed) {
+        if (slowest == removed) slowest = null;
     }
 
     // ---- reading the log from a segment behind messages that were moved

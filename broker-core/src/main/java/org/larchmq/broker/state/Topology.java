@@ -118,7 +118,7 @@ final class Topology implements StatePart {
         if (directory.find(destination.id()) != destination) return;
         schedule.remove(destination);
         directory.remove(destination);
-        destination.subscriptions().forEach(Subscription::end);
+        destination.end();
         queues.remove(destination);
     }
 
