@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationRules.Rule;
 import org.larchmq.broker.settings.DestinationSetting;
@@ -20,14 +21,20 @@ import org.larchmq.broker.state.RunTimeSettings;
  * Shard thread only.
  */
 public final class DestinationPolicy {
-    /** Destinations whose values are remembered; then it begins anew. */
-    private static final int MOST_REMEMBERED = 10_000;
+    /** Deleted destinations are not looked for while fewer than this are remembered. */
+    private static final int FEW = 64;
 
     private final BrokerSettings.Destinations configured;
     private final RunTimeSettings runTime;
-    private final Map<Destination, Map<DestinationSetting<?>, Object>> remembered = new IdentityHashMap<>();
-    private final Set<String> deadLetterQueues = new HashSet<>();
-    private DestinationRules runTimeRules;
+    private final RuleIndex configuredRules;
+    private final Set<String> configuredDeadLetterQueues = new HashSet<>();
+    private RuleIndex runTimeRules;
+    private Map<Destination, Map<DestinationSetting<?>, Object>> remembered;
+
+    /** Values by the texts of all settings, so that destinations with equal settings share one map. */
+    private Map<List<String>, Map<DestinationSetting<?>, Object>> shared;
+
+    private int sizeOfNextCleaning;
     private long changesSeen;
     private boolean pausesAny;
 
@@ -37,67 +44,91 @@ public final class DestinationPolicy {
     public DestinationPolicy(BrokerSettings.Destinations configured, RunTimeSettings runTime) {
         this.configured = configured;
         this.runTime = runTime;
+        this.configuredRules = new RuleIndex(configured.rules());
+        configuredDeadLetterQueues.addAll(configuredRules.deadLetterQueues());
+        configuredDeadLetterQueues.addAll(RuleIndex.deadLetterQueuesIn(configured.ofAll()));
+        if (!configured.ofAll().containsKey(DestinationSettings.DEAD_LETTER_QUEUE))
+            configuredDeadLetterQueues.add(DestinationSettings.DEAD_LETTER_QUEUE.defaultText());
         takeOver();
     }
 
     /** The value of a setting for a destination, now. */
     @SuppressWarnings("unchecked") // a setting is put with what it has read
     public <T> T of(Destination destination, DestinationSetting<T> setting) {
-        if (changesSeen != runTime.changes()) takeOver();
+        catchUp();
         Map<DestinationSetting<?>, Object> values = remembered.get(destination);
         if (values == null) values = remember(destination);
         return (T) values.get(setting);
     }
 
-    /** Whether a setting has a value for any destination. Reads all rules. */
+    /** Whether a setting has a value for any destination. */
     public boolean isSet(DestinationSetting<?> setting) {
+        catchUp();
+        return configuredRules.sets(setting) || runTimeRules.sets(setting) || configured.ofAll().containsKey(setting);
+    }
+
+    /** Takes over what was set at run time. After a single change this reads one rule, after several it reads all. */
+    void catchUp() {
         if (changesSeen != runTime.changes()) takeOver();
-        for (DestinationRules rules : List.of(configured.rules(), runTimeRules)) {
-            for (var values : rules.values().values()) if (values.containsKey(setting)) return true;
-        }
-        return configured.ofAll().containsKey(setting);
     }
 
     private void takeOver() {
-        runTimeRules = DestinationRules.parse(runTime.values());
+        String pattern = runTimeRules == null ? null : runTime.onlyChangeSince(changesSeen);
+        if (pattern == null) runTimeRules = new RuleIndex(DestinationRules.parse(runTime.values()));
+        else readRule(pattern);
         changesSeen = runTime.changes();
-        remembered.clear();
-        findDeadLetterQueues();
-        pausesAny = pausesAny(configured.rules()) || pausesAny(runTimeRules);
+        remembered = new IdentityHashMap<>(); // clearing costs as much as the map has ever held
+        shared = new HashMap<>();
+        sizeOfNextCleaning = FEW;
+        pausesAny = configuredRules.pausesAny() || runTimeRules.pausesAny();
     }
 
-    private static boolean pausesAny(DestinationRules rules) {
-        for (var values : rules.values().values())
-            if ("true".equals(values.get(DestinationSettings.PAUSED))) return true;
-        return false;
+    private void readRule(String pattern) {
+        Map<String, String> texts = runTime.values().get(pattern);
+        if (texts == null) runTimeRules.put(DestinationPattern.parse(pattern), Map.of());
+        else DestinationRules.parse(Map.of(pattern, texts)).values().forEach(runTimeRules::put);
     }
 
     /** Whether a destination is paused. Asked for each turn of delivery, so it looks nothing up while nothing is paused. */
     public boolean isPaused(Destination destination) {
-        if (changesSeen != runTime.changes()) takeOver();
+        catchUp();
         return pausesAny && of(destination, DestinationSettings.PAUSED);
     }
 
     private Map<DestinationSetting<?>, Object> remember(Destination destination) {
-        if (remembered.size() >= MOST_REMEMBERED) remembered.clear();
-        Map<DestinationSetting<?>, Object> values = new IdentityHashMap<>();
-        for (Effective each : explain(destination.isTopic(), destination.name())) {
-            values.put(each.setting, each.setting.read(each.text));
+        if (remembered.size() >= sizeOfNextCleaning) {
+            remembered.keySet().removeIf(Destination::isGone);
+            shared.clear();
+            sizeOfNextCleaning = Math.max(FEW, 2 * remembered.size());
         }
+        List<Effective> settings = explain(destination.isTopic(), destination.name());
+        List<String> texts = settings.stream().map(Effective::text).toList();
+        Map<DestinationSetting<?>, Object> values = shared.computeIfAbsent(texts, absent -> read(settings));
         remembered.put(destination, values);
         return values;
     }
 
+    private static Map<DestinationSetting<?>, Object> read(List<Effective> settings) {
+        Map<DestinationSetting<?>, Object> values = new IdentityHashMap<>();
+        for (Effective each : settings) values.put(each.setting, each.setting.read(each.text));
+        return values;
+    }
+
+    /** For tests: the number of destinations whose values are remembered. */
+    int rememberedDestinations() {
+        return remembered.size();
+    }
+
     /** Every setting of a destination, which need not exist, with its origin; in the order of the documentation. */
     public List<Effective> explain(boolean isTopic, String destination) {
-        if (changesSeen != runTime.changes()) takeOver();
+        catchUp();
         Map<DestinationSetting<?>, Effective> found = new HashMap<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
             String ofAll = configured.ofAll().get(setting);
             if (ofAll != null) found.put(setting, new Effective(setting, ofAll, "all destinations"));
             else found.put(setting, new Effective(setting, setting.defaultText(), "default"));
         }
-        take(configured.rules().of(isTopic, destination), "rule ", found);
+        take(configuredRules.of(isTopic, destination), "rule ", found);
         take(runTimeRules.of(isTopic, destination), "run time ", found);
         List<Effective> inOrder = new ArrayList<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) inOrder.add(found.get(setting));
@@ -115,33 +146,17 @@ public final class DestinationPolicy {
 
     /** Whether a destination is a queue for dead letters or expired messages, of any other: nothing is given up there. */
     public boolean isDeadLetterQueue(Destination destination) {
-        if (changesSeen != runTime.changes()) takeOver();
-        return !destination.isTopic() && deadLetterQueues.contains(destination.name());
+        catchUp();
+        if (destination.isTopic()) return false;
+        String name = destination.name();
+        return configuredDeadLetterQueues.contains(name) || runTimeRules.isDeadLetterQueue(name);
     }
 
     /** The names of the queues for dead letters and expired messages, whether they exist or not. */
     public Set<String> deadLetterQueues() {
-        if (changesSeen != runTime.changes()) takeOver();
-        return Set.copyOf(deadLetterQueues);
-    }
-
-    private void findDeadLetterQueues() {
-        deadLetterQueues.clear();
-        addDeadLetterQueues(configured.ofAll());
-        deadLetterQueues.add(configured
-                .ofAll()
-                .getOrDefault(
-                        DestinationSettings.DEAD_LETTER_QUEUE, DestinationSettings.DEAD_LETTER_QUEUE.defaultText()));
-        for (DestinationRules rules : List.of(configured.rules(), runTimeRules)) {
-            rules.values().values().forEach(this::addDeadLetterQueues);
-        }
-    }
-
-    private void addDeadLetterQueues(Map<DestinationSetting<?>, String> values) {
-        String forDeadLetters = values.get(DestinationSettings.DEAD_LETTER_QUEUE);
-        if (forDeadLetters != null) deadLetterQueues.add(forDeadLetters);
-        String forExpired = values.get(DestinationSettings.EXPIRY_QUEUE);
-        if (forExpired != null)
-            DestinationSettings.EXPIRY_QUEUE.read(forExpired).ifPresent(deadLetterQueues::add);
+        catchUp();
+        Set<String> names = new HashSet<>(configuredDeadLetterQueues);
+        names.addAll(runTimeRules.deadLetterQueues());
+        return Set.copyOf(names);
     }
 }

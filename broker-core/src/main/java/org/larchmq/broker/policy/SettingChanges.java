@@ -99,6 +99,7 @@ public final class SettingChanges {
 
     private void append(SettingChanged change) {
         journal.append(change);
+        policy.catchUp();
         if (listener != null) listener.run();
     }
 }

@@ -29,6 +29,7 @@ public final class RunTimeSettings implements StatePart {
     private int size;
     private long changes;
     private long written;
+    private String lastChanged;
 
     /** The values by pattern and setting. Read-only. */
     public Map<String, Map<String, String>> values() {
@@ -50,6 +51,11 @@ public final class RunTimeSettings implements StatePart {
         return changes;
     }
 
+    /** The changed pattern, if exactly one change was made since {@link #changes} returned this number; otherwise null. */
+    public String onlyChangeSince(long changesSeen) {
+        return changes == changesSeen + 1 ? lastChanged : null;
+    }
+
     void apply(SettingEntry entry) {
         if (entry instanceof SettingChanged changed) put(changed.pattern(), changed.setting(), changed.value());
         else if (entry instanceof SettingEntry.AccessChanged changed) access.apply(changed);
@@ -58,6 +64,7 @@ public final class RunTimeSettings implements StatePart {
 
     private void put(String pattern, String setting, String value) {
         changes++;
+        lastChanged = pattern;
         Map<String, String> settings = values.computeIfAbsent(pattern, absent -> new TreeMap<>());
         String before = value.isEmpty() ? settings.remove(setting) : settings.put(setting, value);
         if (before != null) size--;
@@ -79,6 +86,7 @@ public final class RunTimeSettings implements StatePart {
         for (int left = in.getCount(LEAST_BYTES); left > 0; left--) {
             put(in.getShortString(), in.getShortString(), in.getShortString());
         }
+        lastChanged = null; // all were replaced
     }
 
     @Override
