@@ -92,7 +92,7 @@ public final class Changes {
      * @param mayUseReserve whether a new setting may take the room that is kept for operators
      */
     public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused, boolean mayUseReserve) {
-        return changeSettings(() -> {
+        return done(() -> {
             Destination destination = Listings.find(state, isTopic, name);
             if (name.contains("*") || name.contains(">")) {
                 throw new IllegalArgumentException(
@@ -103,6 +103,7 @@ public final class Changes {
             String pattern = Views.address(isTopic, name);
             String setting = DestinationSettings.PAUSED.name();
             if (settings.policy().isPaused(destination) == paused) return;
+            dispatcher.pauses().settingsChanged(destination);
             if (settings.current().getOrDefault(pattern, Map.of()).containsKey(setting))
                 settings.unset(pattern, setting);
             else if (!mayUseReserve) settings.checkRoomOutsideReserve();

@@ -1,12 +1,14 @@
 package org.larchmq.broker.delivery;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
 
 /** Keeps the feeds of paused destinations from their turns, and wakes them when settings change. Shard thread only. */
 public final class Pauses {
     private final RedeliveryRules rules;
-    private final Set<Feed> heldBack = new LinkedHashSet<>();
+    private final Map<Subscription, Feed> heldBack = new LinkedHashMap<>();
 
     Pauses(RedeliveryRules rules) {
         this.rules = rules;
@@ -14,17 +16,25 @@ public final class Pauses {
 
     boolean holdsBack(Feed feed) {
         if (!rules.isPaused(feed.subscription().destination())) return false;
-        if (!feed.subscription().isGone()) heldBack.add(feed);
+        if (!feed.subscription().isGone()) heldBack.put(feed.subscription(), feed);
         return true;
     }
 
     void forget(Feed feed) {
-        heldBack.remove(feed);
+        heldBack.remove(feed.subscription(), feed);
     }
 
     /** Gives each feed that was held back a turn; those that are still paused come here again. */
     public void settingsChanged() {
-        heldBack.forEach(Feed::everythingAvailable);
+        heldBack.values().forEach(Feed::everythingAvailable);
         heldBack.clear();
+    }
+
+    /** Like {@link #settingsChanged()}, for a change that concerns one destination only. */
+    public void settingsChanged(Destination destination) {
+        for (Subscription subscription : destination.subscriptions()) {
+            Feed feed = heldBack.remove(subscription);
+            if (feed != null) feed.everythingAvailable();
+        }
     }
 }
