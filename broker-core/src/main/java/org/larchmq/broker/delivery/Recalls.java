@@ -59,7 +59,10 @@ final class Recalls {
         }
         wanted = waiting || inNeed != null;
         if (inNeed == null) return;
-        if (recalled != null && nowMillis - recalledAtMillis < PATIENCE_MILLIS) return;
+        if (recalled != null && nowMillis - recalledAtMillis < PATIENCE_MILLIS) {
+            lookAgainAt(recalledAtMillis + PATIENCE_MILLIS); // the last look may have been for an earlier recall
+            return;
+        }
         Consumer richest = richest(nowMillis);
         if (richest == null) nobodyHasAny(nowMillis);
         else recall(richest);

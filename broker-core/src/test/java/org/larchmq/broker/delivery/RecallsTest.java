@@ -92,6 +92,20 @@ class RecallsTest {
     }
 
     @Test
+    void aSilentOneIsNotForgottenAfterAnEarlierRecall() {
+        consumersWith(0, 3, 7, 5);
+        asks(1);
+        next();
+        clock.advanceMillis(300);
+        recalls.answered(consumer(3), false);
+        assertThat(next()).containsExactly("recall 4");
+        clock.advanceMillis(700);
+        recalls.lookAgain(nowMillis());
+        assertThat(next()).isEmpty();
+        assertThat(recalls.lookAgain(nowMillis())).isEqualTo(nowMillis() + 300);
+    }
+
+    @Test
     void oneThatLeavesIsNotWaitedFor() {
         consumersWith(0, 3, 7);
         asks(1);
