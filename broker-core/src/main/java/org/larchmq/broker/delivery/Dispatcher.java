@@ -67,7 +67,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final Earnings earnings = new Earnings();
     private long turnUntilNanos;
     private boolean hasTurn;
-    private final Set<Feed> withDelayed = new LinkedHashSet<>();
+    private final DueFeeds withDelayed = new DueFeeds();
     private final Set<Feed> withoutRoom = new LinkedHashSet<>();
     private Runnable whenDelayed = () -> {};
     private boolean toldOfDelayed;
@@ -313,16 +313,9 @@ public final class Dispatcher implements DeliveryTurn {
 
     /** Makes ready whose delay is over. Returns when the next is due, monotonic ms, {@link Long#MAX_VALUE} for never. */
     public long releaseDelayed() {
-        long next = Long.MAX_VALUE;
         toldOfDelayed = false;
-        if (withDelayed.isEmpty()) return next;
         long now = monotonicMillis();
-        for (var feeds = withDelayed.iterator(); feeds.hasNext(); ) {
-            long due = feeds.next().releaseDelayed(now);
-            if (due == Long.MAX_VALUE) feeds.remove();
-            next = Math.min(next, due);
-        }
-        return next;
+        return withDelayed.release(now, feed -> feed.releaseDelayed(now));
     }
 
     /** The end of a subscription: it gets no more turns. */
