@@ -2,6 +2,9 @@ package org.larchmq.broker.consume;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.larchmq.broker.selector.Selector;
+import org.larchmq.broker.selector.SelectorSyntaxException;
+import org.larchmq.broker.selector.Selectors;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
@@ -36,6 +39,17 @@ public final class SelectorTexts {
                         ErrorCode.LIMIT_REACHED,
                         "the selectors of all consumers of the broker have " + all + " characters, of at most "
                                 + LIMIT_OF_ALL + "; close consumers that are not needed, or use shorter selectors");
+            }
+        }
+
+        /** Parses a selector if there is room for its text; null for a blank text. */
+        Selector parse(String text, Selectors selectors) {
+            if (text.isBlank()) return null;
+            check(text.length());
+            try {
+                return selectors.parse(text);
+            } catch (SelectorSyntaxException e) {
+                throw new ProtocolException(ErrorCode.INVALID_SELECTOR, e.getMessage());
             }
         }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +15,6 @@ import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Feed;
 import org.larchmq.broker.selector.Selector;
-import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
@@ -41,6 +41,7 @@ public final class SessionConsumers {
     private final CommitCycle cycle;
     private final SelectorTexts.Share selectorTexts;
     private final Map<Integer, Consumer> consumers = new HashMap<>();
+    private final Set<Consumer> closed = new LinkedHashSet<>(0);
     private final Map<Integer, Browser> browsers = new HashMap<>(0);
 
     /** Consumers that the broker has ended, and whose client has not said yet which messages it has seen. */
@@ -78,7 +79,7 @@ public final class SessionConsumers {
         try {
             int id = request.consumerId();
             checkNew(id);
-            Selector selector = selector(request.source().selector());
+            Selector selector = selectorTexts.parse(request.source().selector(), room.dispatcher.selectors());
             Destination destination = consumable(Permission.CONSUME, request.source());
             ConsumerRequest.Terms terms = request.terms();
             Subscription named = destination.isTopic() ? checkMayEnd(terms.durable(), terms.name()) : null;
@@ -100,7 +101,7 @@ public final class SessionConsumers {
     public void openBrowser(int requestId, int browserId, ConsumerRequest.Source source) {
         try {
             checkNew(browserId);
-            Selector selector = selector(source.selector());
+            Selector selector = selectorTexts.parse(source.selector(), room.dispatcher.selectors());
             Destination destination = consumable(Permission.BROWSE, source);
             if (destination.isTopic()) {
                 throw new ProtocolException(
@@ -133,17 +134,6 @@ public final class SessionConsumers {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     "the connection has " + limit + " consumers, which is limits.maxConsumersPerConnection");
-        }
-    }
-
-    /** Null for none. */
-    private Selector selector(String text) {
-        if (text.isBlank()) return null;
-        selectorTexts.check(text.length());
-        try {
-            return room.dispatcher.selectors().parse(text);
-        } catch (SelectorSyntaxException e) {
-            throw new ProtocolException(ErrorCode.INVALID_SELECTOR, e.getMessage());
         }
     }
 
@@ -310,7 +300,7 @@ public final class SessionConsumers {
             if (whyNot == null) continue;
             selectorTexts.remove(consumer.id());
             if (detach(consumer) && !consumer.isEmptyHanded()) forbidden.add(consumer.id());
-            else consumers.remove(consumer.id());
+            else forget(consumer);
             output.consumerEnded(consumer.id(), ErrorCode.AUTHORIZATION, whyNot);
             cycle.schedule();
         }
@@ -327,7 +317,7 @@ public final class SessionConsumers {
 
     /** Takes a consumer from its subscription. Returns false when the subscription has ended with it. */
     private boolean detach(Consumer consumer) {
-        if (!consumer.isClosed()) count(-1);
+        if (closed.add(consumer)) count(-1);
         Feed feed = consumer.feed();
         feed.detach(consumer);
         if (feed.subscription().isGone()) return false;
@@ -350,11 +340,11 @@ public final class SessionConsumers {
             return;
         }
         if (!detach(consumer)) {
-            consumers.remove(consumerId);
+            forget(consumer);
             output.answered(requestId, Answer.DONE);
         } else {
             room.redeliveries.giveBack(consumer, lastSeen + 1, Integer.MAX_VALUE, false);
-            if (consumer.isEmptyHanded()) consumers.remove(consumerId);
+            if (consumer.isEmptyHanded()) forget(consumer);
             cycle.doneWhenCommitted(output, requestId);
         }
         cycle.schedule();
@@ -362,7 +352,12 @@ public final class SessionConsumers {
 
     /** Forgets closed consumers that hold nothing any more. */
     public void forgetEmptyHanded() {
-        consumers.values().removeIf(consumer -> consumer.isClosed() && consumer.isEmptyHanded());
+        if (!closed.isEmpty()) closed.removeIf(each -> each.isEmptyHanded() && consumers.remove(each.id(), each));
+    }
+
+    private void forget(Consumer consumer) {
+        consumers.remove(consumer.id());
+        closed.remove(consumer);
     }
 
     public void unsubscribe(int requestId, String name) {
@@ -381,6 +376,7 @@ public final class SessionConsumers {
     public void ended() {
         for (Consumer consumer : List.copyOf(consumers.values())) end(consumer);
         consumers.clear();
+        closed.clear();
         count(-counted);
         browsers.clear();
         selectorTexts.removeAll();
