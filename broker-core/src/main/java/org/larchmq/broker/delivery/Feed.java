@@ -22,7 +22,7 @@ public final class Feed {
     private final Dispatcher dispatcher;
     private final Interest<Feed> interest;
     private final List<Consumer> consumers = new ArrayList<>(1);
-    private final List<Consumer> leaving = new ArrayList<>(0);
+    private final LeavingConsumers leaving = new LeavingConsumers();
     private final Handouts handouts;
     private final HandOver handOver;
     /** Null where the order within keys is not kept: one consumer at a time gets everything in order anyway. */
@@ -96,8 +96,7 @@ public final class Feed {
         if (index >= 0 && consumer.isSelective()) scan.leave(consumer);
         if (index >= 0 && index < turn) turn--;
         if (keyed != null) keyed.order().left(consumer);
-        leaving.removeIf(Consumer::isEmptyHanded);
-        if (!consumer.isEmptyHanded()) leaving.add(consumer);
+        leaving.add(consumer);
         if (consumers.isEmpty() && subscription.endsWithItsConsumers()) dispatcher.forget(this);
         consumer.recallEnded();
     }
@@ -114,8 +113,7 @@ public final class Feed {
 
     /** Whether somebody holds messages of it: an open consumer, or a closed one whose session has not settled them. */
     public boolean isInUse() {
-        leaving.removeIf(Consumer::isEmptyHanded);
-        return hasConsumers() || !leaving.isEmpty();
+        return leaving.holdAny() || hasConsumers();
     }
 
     /** A consumer has new credit, or its connection can be written to again. */
