@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class BranchHoldings {
     public void giveBackLost() {
         if (givingBack == null) {
             givingBack = new GivingBack(dispatcher, redeliveries, loggedButTheLast(), GivingBack.How.FLAGGED);
-            soft.removeAll(last.values());
+            soft.removeAll(new HashSet<>(last.values()));
         }
         givingBack.run();
         for (; softGivenBack < soft.size(); softGivenBack++) {
@@ -139,15 +140,17 @@ public final class BranchHoldings {
     }
 
     private AckList loggedButTheLast() {
+        record PartId(int subscriptionId, int priority) {}
+        Map<PartId, TreeSet<Long>> lastOffsets = new HashMap<>();
+        for (Settling.Received message : last.values()) {
+            if (message.inMemory()) continue;
+            PartId id = new PartId(message.subscription().id(), message.priority());
+            lastOffsets.computeIfAbsent(id, absent -> new TreeSet<>()).add(message.queueOffset());
+        }
         AckList others = new AckList();
         for (AckList.Part part : logged.parts()) {
-            TreeSet<Long> without = new TreeSet<>();
-            for (Settling.Received message : last.values()) {
-                boolean isOfPart = !message.inMemory()
-                        && message.subscription().id() == part.subscriptionId()
-                        && message.priority() == part.priority();
-                if (isOfPart) without.add(message.queueOffset());
-            }
+            PartId id = new PartId(part.subscriptionId(), part.priority());
+            TreeSet<Long> without = lastOffsets.getOrDefault(id, new TreeSet<>());
             OffsetRanges ranges = part.queueOffsets();
             OffsetRanges target = others.of(part.subscriptionId(), part.priority());
             for (int i = 0; i < ranges.size(); i++) {
