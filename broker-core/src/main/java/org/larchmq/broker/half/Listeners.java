@@ -1,9 +1,8 @@
 package org.larchmq.broker.half;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.session.Client;
@@ -18,7 +17,9 @@ final class Listeners {
     /** Groups that one client may answer for. */
     static final int MOST_GROUPS = 1000;
 
-    private final Map<Long, Deque<Client>> byOwner = new HashMap<>();
+    /** The members of each group by their numbers, in the order of their turns. */
+    private final Map<Long, Map<Long, Client>> byOwner = new HashMap<>();
+
     private final Map<Client, Listener> listeners = new HashMap<>();
 
     private static final class Listener {
@@ -33,15 +34,15 @@ final class Listeners {
         if (listener.owners.size() >= MOST_GROUPS) return false;
         if (listener.owners.isEmpty()) listener.questions.clear(); // it has dropped what came while it did not listen
         listener.owners.add(owner);
-        byOwner.computeIfAbsent(owner, each -> new ArrayDeque<>(1)).add(client);
+        byOwner.computeIfAbsent(owner, each -> new LinkedHashMap<>(2)).put(client.number(), client);
         return true;
     }
 
     void remove(long owner, Client client) {
         Listener listener = listeners.get(client);
         if (listener == null || !listener.owners.remove(owner)) return;
-        Deque<Client> others = byOwner.get(owner);
-        others.remove(client);
+        Map<Long, Client> others = byOwner.get(owner);
+        others.remove(client.number());
         if (others.isEmpty()) byOwner.remove(owner);
     }
 
@@ -66,18 +67,24 @@ final class Listeners {
      * @return null when there is nobody, or all have enough to answer
      */
     Client ask(long owner, int sender, MessageId half) {
-        Deque<Client> group = byOwner.get(owner);
+        Map<Long, Client> group = byOwner.get(owner);
         if (group == null) return null;
-        Client chosen = null;
-        for (Client client : group) {
-            if (!client.output().isWritable() || listeners.get(client).questions.size() >= MOST_QUESTIONS) continue;
-            if (chosen == null || client.number() == sender) chosen = client;
-        }
+        Client chosen = group.get((long) sender);
+        if (chosen == null || !hasTime(chosen)) chosen = firstWithTime(group);
         if (chosen == null) return null;
-        group.remove(chosen);
-        group.add(chosen);
+        group.remove(chosen.number());
+        group.put(chosen.number(), chosen);
         listeners.get(chosen).questions.add(half);
         return chosen;
+    }
+
+    private Client firstWithTime(Map<Long, Client> group) {
+        for (Client client : group.values()) if (hasTime(client)) return client;
+        return null;
+    }
+
+    private boolean hasTime(Client client) {
+        return client.output().isWritable() && listeners.get(client).questions.size() < MOST_QUESTIONS;
     }
 
     /** Whether the client was asked about a half, which it has answered now. */
