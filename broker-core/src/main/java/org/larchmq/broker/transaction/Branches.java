@@ -74,7 +74,7 @@ public final class Branches {
                 : begun(session, requestId, start.branch(), start.timeoutMillis());
         if (branch == null) return;
         if (start.isJoin() && !branch.isWorkedForBy(session)) session.forget(branch.staged); // its earlier numbers
-        branch.workBegins(session);
+        open.workBegins(branch, session);
         session.workFor(start.transactionId(), branch.staged);
         answer(client, requestId, Answer.DONE);
     }

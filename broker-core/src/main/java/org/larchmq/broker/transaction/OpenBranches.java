@@ -64,11 +64,17 @@ final class OpenBranches {
         return branch;
     }
 
+    void workBegins(OpenBranch branch, SessionTransactions session) {
+        if (!branch.hasParticipant(session)) session.branches.add(branch);
+        branch.workBegins(session);
+    }
+
     /** Work may still be under way only for a branch that is rolled back; see {@link LateWork}. */
     void forget(OpenBranch branch) {
         open.remove(branch.id);
         shares.release(branch.id);
         for (SessionTransactions participant : branch.participants()) {
+            participant.branches.remove(branch);
             if (branch.isWorkedForBy(participant)) participant.lateWork.add(branch, branch.piecesOfWork(participant));
             else participant.forget(branch.staged);
         }
@@ -89,16 +95,17 @@ final class OpenBranches {
      * branch's, whoever ends it. To be called before {@link #ended}.
      */
     void left(SessionTransactions session) {
-        for (OpenBranch branch : open.values()) branch.leave(session);
+        session.branches.removeIf(branch -> branch.leave(session));
     }
 
     /** A session is over, and so are its branches that are not prepared. */
     void ended(SessionTransactions session) {
-        for (OpenBranch branch : List.copyOf(open.values())) {
+        for (OpenBranch branch : List.copyOf(session.branches)) {
             if (!branch.remove(session)) continue;
             rollBack(branch, "a connection that worked for it ended before it was prepared");
             if (!branch.hasParticipants()) forget(branch);
         }
+        session.branches.clear();
     }
 
     // ---- time

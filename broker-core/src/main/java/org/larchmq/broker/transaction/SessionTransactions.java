@@ -1,9 +1,11 @@
 package org.larchmq.broker.transaction;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.commit.CommitCycle;
@@ -47,6 +49,9 @@ public final class SessionTransactions {
     private final StagedShares.Share share = new StagedShares.Share();
     final BranchShares.Share branchShare = new BranchShares.Share();
     final LateWork lateWork = new LateWork(this::forget);
+
+    /** The open branches that this session takes part in; kept by {@link OpenBranches}. */
+    final List<OpenBranch> branches = new ArrayList<>(0);
 
     public SessionTransactions(
             Transactions room,
