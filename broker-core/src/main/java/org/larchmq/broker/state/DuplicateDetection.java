@@ -59,9 +59,10 @@ public final class DuplicateDetection implements StatePart {
         return kept != null && kept.hasStoredLater(sequence);
     }
 
-    /** Whether an entry about a producer would add to what is remembered of it, rather than begin anew. */
+    /** Whether a message of a producer would add to its remembered sequences, rather than begin anew. */
     public boolean knowsLogged(long producerId) {
-        return logged.find(producerId) != null;
+        Producer producer = logged.find(producerId);
+        return producer != null && producer.hasStoredLater(Long.MIN_VALUE);
     }
 
     /** Whether a transaction is committed; FORGOTTEN also when a later one is. */

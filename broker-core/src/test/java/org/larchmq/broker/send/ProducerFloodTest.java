@@ -2,6 +2,7 @@ package org.larchmq.broker.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,12 +108,14 @@ class ProducerFloodTest {
         assertRepeatIsRecognised(true);
     }
 
-    @Test
-    void aCleanStopDoesNotMakeAForgottenMessageLookUnsent() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCleanStopDoesNotMakeAForgottenMessageLookUnsent(boolean asksAfterwards) {
         byte[] second = SimulatedClient.tracked(SimulatedClient.message(8, 2, new byte[1], true, 4, 0));
         mallory.send(orders, message(8, false, 0), code -> {});
         mallory.send(orders, second, code -> {});
         flood(Flood.PERSISTENT, REMEMBERED);
+        if (asksAfterwards) broker.answer(then -> mallory.outcome(8, 1, broker.position(), then));
         broker.stop();
         broker = SimulatedBroker.on(disk, new SimulatedClock());
         assertThat(broker.receipt(then -> broker.connect().resend(since, orders, second, then)))
