@@ -48,6 +48,10 @@ public final class Checkpointer implements Checkpoints {
     private Pending pending;
     private boolean writing;
     private boolean timerRunning;
+    private long timerEndsNanos;
+    /** Set by the last checkpoint and by a failing disk: what was collected since may not be durable. */
+    private boolean hasEnded;
+
     private boolean soon;
     private boolean hasMoreToDelete;
     /** Checkpoints in a row that could not be written. */
@@ -85,10 +89,11 @@ public final class Checkpointer implements Checkpoints {
         this.clock = clock;
         this.loop = loop;
         this.checkpointThread = checkpointThread;
-        this.deletion = new SegmentDeletion(store.log(), clock, checkpointThread);
+        this.deletion = new SegmentDeletion(store.log(), clock, loop, checkpointThread);
         this.failed = failed;
         this.stateOffset = store.log()::endOffset;
         this.lastNanos = clock.nanoTime();
+        this.lastLookNanos = lastNanos - LOOK_WHEN_FULL_NANOS;
         this.lastOffset = store.log().endOffset();
         this.safeOffset = store.log().flushedOffset();
         this.logBytes = Math.min(
@@ -108,7 +113,7 @@ public final class Checkpointer implements Checkpoints {
 
     @Override
     public void checkpointIfDue() {
-        if (pending != null || writing) return;
+        if (pending != null || writing || hasEnded) return;
         long end = stateOffset.getAsLong();
         boolean hasNews = end != lastOffset || failures > 0;
         boolean keepsUnneeded = deletedBefore < lastNeeded; // for other replicas, or for the next step
@@ -140,10 +145,14 @@ public final class Checkpointer implements Checkpoints {
     }
 
     private void startTimer(long millis) {
-        if (timerRunning) return;
+        long endsNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        // a timer of the usual interval must not hold up the short one
+        if (timerRunning && timerEndsNanos - endsNanos < TimeUnit.MILLISECONDS.toNanos(WHEN_FULL_MILLIS)) return;
+        timerEndsNanos = endsNanos;
         timerRunning = true;
         loop.executeLater(
                 () -> {
+                    if (timerEndsNanos != endsNanos) return;
                     timerRunning = false;
                     checkpointIfDue();
                     if (wantsFlush()) flushRequest.run();
@@ -291,6 +300,7 @@ public final class Checkpointer implements Checkpoints {
     /** What it should have said goes with the next one; until then the log is kept from the last one on. */
     private void notWritten(RuntimeException failure) {
         if (!isPassing(failure)) {
+            hasEnded = true;
             failed.accept(failure);
             return;
         }
@@ -315,12 +325,13 @@ public final class Checkpointer implements Checkpoints {
 
     /** A checkpoint on the calling thread, when nothing else runs any more and the log is flushed and committed. */
     public void last() {
+        hasEnded = true;
         Pending checkpoint = collect();
         try {
             write(checkpoint);
             store.queues().checkpointDurable();
             deletedBefore = Math.min(checkpoint.oldestNeeded, neededByOthers.getAsLong());
-            store.log().deleteSegmentsBefore(deletedBefore, Runnable::run);
+            store.log().deleteSegmentsBefore(deletedBefore);
         } catch (StoreException e) {
             LOG.warn(
                     "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",

@@ -3,30 +3,37 @@ package org.larchmq.broker.upkeep;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.store.io.Clock;
-import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.larchmq.store.log.DeletedSegments;
 
 /**
- * Deletes the oldest segments in short steps, however large the backlog was that has ended. The operating system frees a deleted
- * file when it is closed, which can take most of a second for each GiB; another thread does that. Shard thread only.
+ * Deletes the oldest segments in short steps, however large the backlog was that has ended. Another thread frees their space in
+ * slices, and leaves the disk to others for half of the time unless space is short (decision 43). Shard thread only.
  */
 final class SegmentDeletion {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentDeletion.class);
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /** Segments of a step, however slow the disk is: twice as many as ask for a checkpoint. */
     private static final int FEWEST_OF_A_STEP = 8;
+    /** Deleted files that may take space, which a listing of the directory does not show. */
+    private static final int UNFREED_LIMIT = 16;
+
+    private static final long LONGEST_REST_MILLIS = 100;
 
     private final CommitLog log;
+    private final DeletedSegments deleted;
     private final Clock clock;
+    private final ShardLoop loop;
     private final Executor beside;
+    private boolean isFreeing;
+    private boolean isSpaceShort;
 
-    /** @param beside closes the files */
-    SegmentDeletion(CommitLog log, Clock clock, Executor beside) {
+    SegmentDeletion(CommitLog log, Clock clock, ShardLoop loop, Executor beside) {
         this.log = log;
+        this.deleted = log.deletedSegments();
         this.clock = clock;
+        this.loop = loop;
         this.beside = beside;
     }
 
@@ -36,32 +43,44 @@ final class SegmentDeletion {
      * @return that offset; a smaller one when another step is needed
      */
     long stepTowards(long physicalOffset) {
-        long untilNanos = clock.nanoTime() + STEP_NANOS;
-        long reached = log.startOffset();
-        for (int done = 0; done < FEWEST_OF_A_STEP || clock.nanoTime() - untilNanos < 0; done++) {
-            long end = log.segmentEnd(reached);
-            if (end > physicalOffset || end <= reached) return physicalOffset;
-            // on a full disk, relocation needs the room of one segment before it empties the next
-            boolean isNeededNow = done == 0 && !log.acceptsMessages();
-            log.deleteSegmentsBefore(end, isNeededNow ? SegmentDeletion::close : this::closeBeside);
-            reached = end;
-        }
+        long reached = deleteSome(physicalOffset);
+        if (deleted.size() == 0) return reached;
+        isSpaceShort = log.spacePressure() > 0;
+        // on a full disk, relocation needs the room of one segment before it empties the next
+        if (!log.acceptsMessages()) deleted.freeFile();
+        if (!isFreeing) freeNext();
         return reached;
     }
 
-    private void closeBeside(Runnable closing) {
-        try {
-            beside.execute(() -> close(closing));
-        } catch (RejectedExecutionException stopping) {
-            close(closing);
+    private long deleteSome(long physicalOffset) {
+        long untilNanos = clock.nanoTime() + STEP_NANOS;
+        long reached = log.startOffset();
+        for (int done = 0; ; done++) {
+            long end = log.segmentEnd(reached);
+            if (end > physicalOffset || end <= reached) return physicalOffset;
+            boolean isTimeOver = done >= FEWEST_OF_A_STEP && clock.nanoTime() - untilNanos >= 0;
+            if (isTimeOver || deleted.size() >= UNFREED_LIMIT) return reached;
+            log.deleteSegmentsBefore(end);
+            reached = end;
         }
     }
 
-    private static void close(Runnable closing) {
+    private void freeNext() {
+        isFreeing = deleted.size() > 0;
         try {
-            closing.run();
-        } catch (StoreException e) {
-            LOG.debug("A deleted segment could not be closed", e); // nothing in it is needed
+            if (isFreeing) beside.execute(this::freeSliceBeside);
+        } catch (RejectedExecutionException stopping) {
+            isFreeing = false; // closing the log frees the rest
         }
+    }
+
+    private void freeSliceBeside() {
+        long began = clock.nanoTime();
+        deleted.freeSlice();
+        long restMillis = Math.min(LONGEST_REST_MILLIS, TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - began));
+        loop.execute(() -> {
+            if (isSpaceShort || restMillis == 0) freeNext();
+            else loop.executeLater(this::freeNext, restMillis);
+        });
     }
 }

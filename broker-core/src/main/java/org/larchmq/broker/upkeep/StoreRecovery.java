@@ -58,6 +58,7 @@ public final class StoreRecovery {
         LateHead head = new LateHead();
         CommitLog log = logs.open(disk, logSettings, clock, head, background);
         try {
+            if (restored != null && from < log.startOffset()) throw olderThan(log, from);
             Journal journal = new Journal(log, clock::currentTimeMillis, state);
             head.bind(state, journal);
             Replay replay = new Replay(state);
@@ -70,9 +71,15 @@ public final class StoreRecovery {
             boolean isRefused = e instanceof StoreException known && known.error() == StoreError.DAMAGED_CATALOG;
             if (!isRefused || restored == null) throw e;
             queues.close();
-            discard(catalog, (StoreException) e); // a replica's log has lost the end that the checkpoint speaks of
+            discard(catalog, (StoreException) e); // the log does not have the place that the checkpoint speaks of
             return open(catalog);
         }
+    }
+
+    /** Going on from such a checkpoint would silently leave out the entries between it and the log. */
+    private StoreException olderThan(CommitLog log, long checkpoint) {
+        String detail = "the checkpoint is of physicalOffset " + checkpoint + ", but the log begins at " + log.startOffset();
+        return new StoreException(StoreError.DAMAGED_CATALOG, disk.describe(DataDirectory.CATALOG), StoreException.NO_OFFSET, detail, null);
     }
 
     private long checkpointOffset;

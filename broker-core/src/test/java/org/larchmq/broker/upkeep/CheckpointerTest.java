@@ -2,6 +2,8 @@ package org.larchmq.broker.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
+import org.larchmq.broker.journal.MessageEntry.LargePart;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,6 +204,43 @@ class CheckpointerTest {
         assertThat(failures).isEmpty();
         assertThat(disk.list("catalog")).contains("anchor");
         assertThat(namesAfterPowerLoss()).containsExactly("orders");
+    }
+
+    @Test
+    void nothingIsDeletedForALastCheckpointThatFailed() {
+        create("early");
+        takeSoon();
+        create("late");
+        checkpointer.checkpointIfDue(); // starts the timer
+        fillTwoSegments();
+        disk.noFilesLeft(true).capacity(0);
+        for (int i = 0; i < 1000; i++) create("q" + i);
+        flush();
+        checkpointer.last();
+        disk.noFilesLeft(false);
+
+        pass(10_000);
+
+        assertThat(store.log().startOffset()).isZero();
+    }
+
+    @Test
+    void aCheckpointFromBeforeTheLogsStartIsNotTrusted() {
+        create("early");
+        takeSoon();
+        create("late");
+        fillTwoSegments();
+        store.log().deleteSegmentsBefore(store.log().endOffset());
+
+        assertThat(namesAfterPowerLoss()).containsExactlyInAnyOrder("early", "late");
+    }
+
+    private void fillTwoSegments() {
+        ByteBuffer bulk = ByteBuffer.allocate(50_000);
+        while (store.log().endOffset() < 2 * SETTINGS.segmentSizeBytes()) {
+            store.journal().append(new LargePart(bulk, 0, bulk.capacity()));
+        }
+        flush();
     }
 
     private boolean takeSoon() {

@@ -1,5 +1,6 @@
 package org.larchmq.broker.upkeep;
 
+import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.Disk;
@@ -10,7 +11,11 @@ final class OpenStore {
     private OpenStore() {}
 
     static RecoveredStore on(Disk disk, SimulatedClock clock) {
-        return new StoreRecovery(SimulatedBroker.SETTINGS, disk, clock, Runnable::run, LogOpening.USUAL)
+        return on(disk, clock, SimulatedBroker.SETTINGS);
+    }
+
+    static RecoveredStore on(Disk disk, SimulatedClock clock, BrokerSettings settings) {
+        return new StoreRecovery(settings, disk, clock, Runnable::run, LogOpening.USUAL)
                 .open(new Catalog(disk, "catalog"))
                 .lead();
     }

@@ -53,11 +53,11 @@ class RelocationPaceTest {
     void whatConsumersHaveFreedCountsAndWhatWasMovedDoesNot() {
         pace.isStuck(0);
         grow(3.1);
-        store.log().deleteSegmentsBefore(3 * segment, Runnable::run);
+        store.log().deleteSegmentsBefore(3 * segment);
         assertThat(pace.isStuck(0)).as("consumers are at work").isFalse();
         grow(1.1);
         assertThat(pace.isStuck(0)).isTrue();
-        store.log().deleteSegmentsBefore(4 * segment, Runnable::run);
+        store.log().deleteSegmentsBefore(4 * segment);
         assertThat(pace.isStuck(store.log().startOffset())).isTrue();
     }
 
@@ -65,20 +65,20 @@ class RelocationPaceTest {
     void aLogWhoseEndOutrunsItsBeginningIsStuck() {
         pace.isStuck(0);
         grow(1.6);
-        store.log().deleteSegmentsBefore(segment, Runnable::run);
+        store.log().deleteSegmentsBefore(segment);
         assertThat(pace.isStuck(0)).isFalse();
         grow(1.6);
-        store.log().deleteSegmentsBefore(2 * segment, Runnable::run);
+        store.log().deleteSegmentsBefore(2 * segment);
         assertThat(pace.isStuck(0)).isTrue();
     }
 
     @Test
     void aLogIsNoLongerStuckWhenConsumersHaveCaughtUp() {
         grow(3.1);
-        store.log().deleteSegmentsBefore(2 * segment, Runnable::run);
+        store.log().deleteSegmentsBefore(2 * segment);
         assertThat(pace.isStuck(2 * segment)).as("two segments were moved").isTrue();
         grow(1.1);
-        store.log().deleteSegmentsBefore(4 * segment, Runnable::run);
+        store.log().deleteSegmentsBefore(4 * segment);
         assertThat(pace.isStuck(2 * segment)).isFalse();
     }
 

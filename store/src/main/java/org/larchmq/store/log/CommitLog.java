@@ -344,20 +344,24 @@ public final class CommitLog implements AutoCloseable {
      * Deletes whole segments that end at or below an offset, as far as the log can be rebuilt from the first one left
      * (its head is complete and flushed) and as far as a full disk allows. The deletions are durable on return.
      *
-     * @param closer closes each deleted file, on any thread; only that frees its space, and it may take long
      * @throws StoreException FLUSH_FAILED, IO_ERROR, STOPPED
      */
-    public void deleteSegmentsBefore(long physicalOffset, Executor closer) {
+    public void deleteSegmentsBefore(long physicalOffset) {
         checkUsable();
         int first = heads.unneededBefore(physicalOffset, files.all(), flushedOffset());
         if (first == 0) return;
         try {
-            files.deleteFirst(first, space.hasRoomForSpares(), closer);
+            files.deleteFirst(first, space.hasRoomForSpares());
         } catch (StoreException e) {
             if (e.error().isPassing()) return; // they stay until the next call
             failure.set(e);
             throw e;
         }
+    }
+
+    /** The files that {@link #deleteSegmentsBefore} has deleted, whose space the owner is to free. */
+    public DeletedSegments deletedSegments() {
+        return files.deleted();
     }
 
     /** Writes, flushes and marks the log as closed cleanly, unless it failed before. Force must not be running. */

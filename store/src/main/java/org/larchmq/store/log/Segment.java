@@ -185,6 +185,13 @@ final class Segment implements AutoCloseable {
         return new StoreException(error, file.path(), physicalOffset - baseOffset, detail, null);
     }
 
+    /** Cuts bytes off the end of a deleted file, and returns how many are left. */
+    long shorten(int bytes) {
+        long left = Math.max(0, file.size() - bytes);
+        file.truncate(left);
+        return left;
+    }
+
     void delete(Disk disk) {
         disk.delete(path);
         close();

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.Randomness;
@@ -28,6 +27,7 @@ final class SegmentFiles implements AutoCloseable {
     private final EntryChecksum checksum = EntryChecksum.crc32c();
     private final List<String> damagedHeaders = new ArrayList<>();
     private final HeaderCopies copies;
+    private final DeletedSegments deleted = new DeletedSegments();
     private volatile Segment[] segments = NONE;
     private volatile long cutFrom = Long.MAX_VALUE;
     /** Whether the last deletion may be undone by a loss of power; guarded by this. */
@@ -243,24 +243,34 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /** Deletes the first segments, one durable step after the other so that no gap can appear. */
-    void deleteFirst(int count, boolean keepSpares, Executor closer) {
-        for (int i = 0; i < count; i++) deleteFirst(keepSpares, closer);
+    void deleteFirst(int count, boolean keepSpares) {
+        for (int i = 0; i < count; i++) deleteFirst(keepSpares);
     }
 
     /** In one step with its flush: before that, {@link #create} must not use the file again. */
-    private synchronized void deleteFirst(boolean keepSpares, Executor closer) {
+    private synchronized void deleteFirst(boolean keepSpares) {
         syncRetired();
         Segment[] now = segments;
         segments = Arrays.copyOfRange(now, 1, now.length);
+        boolean isSpare;
         try {
             copies.delete(now[0]);
-            retire(now[0], keepSpares, closer);
+            isSpare = retire(now[0], keepSpares);
         } catch (StoreException e) {
             segments = now; // it is still there: if it were forgotten, deleting the next one would leave a gap
             throw e;
         }
         retiredInDoubt = true;
-        syncRetired();
+        try {
+            syncRetired();
+        } finally {
+            if (isSpare || retiredInDoubt) now[0].close();
+            else deleted.add(now[0]);
+        }
+    }
+
+    DeletedSegments deleted() {
+        return deleted;
     }
 
     /** Makes the last deletion durable, unless that was done when it happened. */
@@ -290,6 +300,7 @@ final class SegmentFiles implements AutoCloseable {
 
     @Override
     public void close() {
+        deleted.freeAll();
         for (Segment segment : segments) segment.close();
     }
 
@@ -299,18 +310,18 @@ final class SegmentFiles implements AutoCloseable {
                 .toList();
     }
 
-    private void retire(Segment segment, boolean keepSpares, Executor closer) {
+    /** Deletes the file, or renames it and returns true. It stays open. */
+    private boolean retire(Segment segment, boolean keepSpares) {
         List<String> spares = spares();
         boolean fullLength = segment.endOffset() - segment.baseOffset() == segmentSizeBytes
                 && segment.allocatedTo() == segment.endOffset();
         if (!keepSpares || !fullLength || spares.size() >= MAX_SPARES) {
             disk.delete(segment.path());
-            closer.execute(segment::close);
-            return;
+            return false;
         }
         String name = spares.contains("spare-1") ? "spare-2" : "spare-1";
         disk.rename(segment.path(), directory + "/" + name);
-        segment.close();
+        return true;
     }
 
     private Segment open(long baseOffset, long room) {

@@ -139,7 +139,7 @@ final class MiniBroker {
         store.checkpointDurable();
         long live = offset;
         for (Queue queue : queues.values()) live = Math.min(live, queue.rows.minPhysicalOffsetFrom(0));
-        log.deleteSegmentsBefore(live, Runnable::run);
+        log.deleteSegmentsBefore(live);
     }
 
     private long restore() {

@@ -102,7 +102,7 @@ public class CommitLogBenchmark {
         log.write();
         log.force();
         nextTail += group.entries;
-        if (nextTail % 500_000 < group.entries) log.deleteSegmentsBefore(log.flushedOffset(), Runnable::run);
+        if (nextTail % 500_000 < group.entries) log.deleteSegmentsBefore(log.flushedOffset());
         return offset;
     }
 
@@ -124,7 +124,7 @@ public class CommitLogBenchmark {
     private void shrink() {
         log.write();
         log.force();
-        log.deleteSegmentsBefore(log.flushedOffset(), Runnable::run);
+        log.deleteSegmentsBefore(log.flushedOffset());
     }
 
     private long append() {

@@ -46,7 +46,7 @@ class CommitLogOnDiskTest {
             if (offsets.get(old) >= log.startOffset()) {
                 assertThat(log.read(offsets.get(old), 540).getLong()).isEqualTo(old);
             }
-            if (i % 5000 == 4999) log.deleteSegmentsBefore(offsets.get(i / 2), Runnable::run);
+            if (i % 5000 == 4999) log.deleteSegmentsBefore(offsets.get(i / 2));
         }
         done.set(true);
         flusher.get();

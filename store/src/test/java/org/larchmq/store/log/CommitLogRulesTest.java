@@ -95,7 +95,7 @@ class CommitLogRulesTest {
                 log::force,
                 log::markFlushed,
                 log::scrub,
-                () -> log.deleteSegmentsBefore(0, Runnable::run),
+                () -> log.deleteSegmentsBefore(0),
                 () -> log.begin((byte) 1, 8, 0))) {
             assertThatThrownBy(call).hasRootCauseMessage("a bug").hasMessageContaining("STOPPED");
         }

@@ -71,7 +71,7 @@ class CommitLogTest {
         for (int i = 0; i < 200; i++) LogFixture.append(log, i, 100);
         LogFixture.flush(log);
         long startBefore = log.startOffset();
-        log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+        log.deleteSegmentsBefore(log.endOffset());
         assertThat(log.startOffset()).isGreaterThan(startBefore);
         LogFixture.append(log, 200, 100);
         LogFixture.flush(log);
@@ -121,7 +121,7 @@ class CommitLogTest {
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 60; i++) LogFixture.append(log, round * 60 + i, 100);
             LogFixture.flush(log);
-            log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+            log.deleteSegmentsBefore(log.endOffset());
         }
         assertThat(disk.paths()).filteredOn(path -> path.endsWith(".log")).hasSizeLessThan(6);
         SimulatedDisk survivor = disk.afterPowerLoss();
@@ -142,8 +142,7 @@ class CommitLogTest {
                 LogFixture.flush(log);
                 long checkpoint = log.endOffset();
                 first.losePowerAtWrite(death);
-                assertThatThrownBy(() -> log.deleteSegmentsBefore(checkpoint, Runnable::run))
-                        .isInstanceOf(PowerLoss.class);
+                assertThatThrownBy(() -> log.deleteSegmentsBefore(checkpoint)).isInstanceOf(PowerLoss.class);
 
                 SimulatedDisk second = first.afterProcessDeath();
                 second.losePowerAtWrite(cut);
@@ -189,7 +188,7 @@ class CommitLogTest {
         assertThat(messages).isGreaterThan(50);
         assertThat(acknowledgements).isGreaterThanOrEqualTo(2);
         LogFixture.flush(log);
-        log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+        log.deleteSegmentsBefore(log.endOffset());
         clock.advanceMillis(200);
         log.acceptsMessages();
         assertThat(log.acceptsMessages()).isTrue();

@@ -143,7 +143,7 @@ class DamagedEpochsTest {
         LogRange first = whole.read(whole.endOf(2).endOffset(), 1);
         Replica replica = openWithDamaged(List.of(first));
         assertThat(replica.copy().damageAtEndOf(2)).isEqualTo(OptionalLong.of(first.from()));
-        replica.log().deleteSegmentsBefore(whole.endOf(8).endOffset(), Runnable::run);
+        replica.log().deleteSegmentsBefore(whole.endOf(8).endOffset());
         assertThat(replica.copy().startOffset()).isGreaterThan(first.to());
         assertThat(replica.copy().endOf(2).epoch()).isEqualTo(-1);
     }

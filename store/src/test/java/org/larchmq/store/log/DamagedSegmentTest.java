@@ -283,7 +283,7 @@ class DamagedSegmentTest {
 
     @Test
     void theCopyOfAHeaderGoesWithItsSegment() {
-        follower.log().deleteSegmentsBefore(SEGMENT_BYTES, Runnable::run);
+        follower.log().deleteSegmentsBefore(SEGMENT_BYTES);
         follower.copy().truncateTo(2 * SEGMENT_BYTES);
         assertThat(follower.disk().list("commitlog"))
                 .filteredOn(name -> name.endsWith(".header"))

@@ -89,8 +89,7 @@ class FailedFlushTest {
         CommitLog log = LogFixture.open(disk);
         LogFixture.appendFlushed(log, 0, 100);
         disk.failAtChange(1, SimulatedDisk.Fault.BROKEN);
-        assertThatThrownBy(() -> log.deleteSegmentsBefore(log.endOffset(), Runnable::run))
-                .isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> log.deleteSegmentsBefore(log.endOffset())).isInstanceOf(StoreException.class);
         assertStopped(log::force);
     }
 

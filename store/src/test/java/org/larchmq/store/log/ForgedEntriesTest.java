@@ -114,7 +114,7 @@ class ForgedEntriesTest {
         CommitLog log = recovered(factory, disk, new ArrayList<>());
         for (int i = 0; i < 40; i++) appendForged(log, distance * SEGMENT_BYTES);
         LogFixture.flush(log);
-        log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+        log.deleteSegmentsBefore(log.endOffset());
         for (int i = 0; i < 5 + more % 6; i++) LogFixture.append(log, i, BODY_BYTES); // into files that are used again
         for (int i = 0; i < more / 6; i++) LogFixture.append(log, i, 8 + more % 3 * 16);
         LogFixture.flush(log);

@@ -55,7 +55,7 @@ class LargeHeadTest {
                         if (random.nextInt(3) == 0) log.write();
                         LogFixture.flush(log);
                         confirmed = number;
-                        if (random.nextInt(4) == 0) log.deleteSegmentsBefore(log.flushedOffset(), Runnable::run);
+                        if (random.nextInt(4) == 0) log.deleteSegmentsBefore(log.flushedOffset());
                         if (random.nextInt(3) == 0) log.markFlushed();
                         if (random.nextInt(30) == 0) log.close();
                     }
@@ -102,7 +102,7 @@ class LargeHeadTest {
                 assertThat(lastMessage()).isEqualTo(written - 1);
                 for (int i = 0; i < 100; i++) LogFixture.append(again, written + i, 100);
                 LogFixture.flush(again);
-                again.deleteSegmentsBefore(again.endOffset(), Runnable::run);
+                again.deleteSegmentsBefore(again.endOffset());
                 CommitLog last = open(restarted.afterPowerLoss(), head(entries));
                 assertThat(lastMessage()).isEqualTo(written + 99);
                 checkHead(last, entries, "entries " + entries + " room " + room);
@@ -162,7 +162,7 @@ class LargeHeadTest {
         CommitLog next = open(restarted, head(5));
         for (int i = 0; i < 100; i++) LogFixture.append(next, messages++, 100);
         LogFixture.flush(next);
-        next.deleteSegmentsBefore(begun, Runnable::run);
+        next.deleteSegmentsBefore(begun);
         CommitLog last = open(restarted.afterPowerLoss(), head(5));
         checkHead(last, 5, "start " + last.startOffset());
         assertThat(lastMessage()).isEqualTo(messages - 1);

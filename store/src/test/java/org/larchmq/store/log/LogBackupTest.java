@@ -83,7 +83,7 @@ class LogBackupTest {
         Disk deleting = (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (self, method, args) -> {
                     if (method.getName().equals("open") && args[0].equals("commitlog/" + Segment.fileName(0))) {
-                        source.log().deleteSegmentsBefore(8192, Runnable::run);
+                        source.log().deleteSegmentsBefore(8192);
                     }
                     try {
                         return method.invoke(source.disk(), args);

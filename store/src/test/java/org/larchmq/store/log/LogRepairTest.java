@@ -106,7 +106,7 @@ class LogRepairTest {
                 repair(disk);
                 CommitLog repaired = LogFixture.create(disk, LogFixture.SMALL, LogRepairTest::writeHead);
                 LogFixture.recover(repaired, 0);
-                repaired.deleteSegmentsBefore(base, Runnable::run);
+                repaired.deleteSegmentsBefore(base);
                 if (repaired.startOffset() == 0) continue;
                 checked++;
                 assertThat(repaired.startOffset()).as("segment %d", segment).isLessThan(base);

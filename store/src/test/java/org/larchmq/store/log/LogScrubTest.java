@@ -106,7 +106,7 @@ class LogScrubTest {
         CommitLog log = LogFixture.open(disk);
         for (int round = 0; round < 20; round++) {
             LogFixture.appendFlushed(log, round * 60, round * 60 + 61);
-            log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+            log.deleteSegmentsBefore(log.endOffset());
         }
         log.close();
         try (var warnings = new Warnings()) {
@@ -125,7 +125,7 @@ class LogScrubTest {
         ReadPace meanwhile = bytes -> {
             if (++reads[0] == 3) {
                 LogFixture.appendFlushed(log, 400, 500);
-                log.deleteSegmentsBefore(log.endOffset(), Runnable::run);
+                log.deleteSegmentsBefore(log.endOffset());
                 LogFixture.appendFlushed(log, 500, 600); // into files that were just deleted
             }
         };

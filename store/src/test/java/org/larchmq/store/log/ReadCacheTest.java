@@ -104,7 +104,7 @@ class ReadCacheTest {
     void anEntryOfAMissingFirstFileIsDamaged() {
         ReadCache cache = filled(1);
         read(cache, 1500);
-        files.deleteFirst(1, false, Runnable::run);
+        files.deleteFirst(1, false);
         assertThatThrownBy(() -> read(cache, 0)).hasMessageContainingAll("DAMAGED_ENTRY", "is missing");
         read(cache, 1501);
     }

@@ -357,7 +357,7 @@ class ReplicaLogTest {
         ReplicaFixture.pullAll(follower, leader, random);
         ReplicaFixture.write(leader, random, 100);
         leader.flush();
-        leader.log().deleteSegmentsBefore(leader.copy().endOffset(), Runnable::run);
+        leader.log().deleteSegmentsBefore(leader.copy().endOffset());
         long start = leader.copy().startOffset();
         assertThat(start).isGreaterThan(follower.copy().endOffset());
         follower.copy().beginAt(start);

@@ -113,7 +113,7 @@ class SegmentFilesTest {
         SegmentFiles files = open(disk);
         files.begin(fullOf(files, 0, (byte) 0x77), false);
         files.begin(files.create(BYTES, BYTES), false);
-        files.deleteFirst(1, true, Runnable::run);
+        files.deleteFirst(1, true);
         disk.refuse("open " + LOG + "/" + Segment.fileName(2 * BYTES), StoreError.TOO_MANY_OPEN_FILES);
         assertThatThrownBy(() -> files.create(2 * BYTES, 512)).hasMessageContaining("TOO_MANY_OPEN_FILES");
         assertThat(simulated.paths()).as("no half-made segment").hasSize(1);
@@ -132,7 +132,7 @@ class SegmentFilesTest {
         SegmentFiles files = open(disk);
         files.begin(fullOf(files, 0, (byte) 0x77), false);
         files.begin(files.create(BYTES, BYTES), false);
-        files.deleteFirst(1, true, Runnable::run);
+        files.deleteFirst(1, true);
         String path = LOG + "/" + Segment.fileName(2 * BYTES);
         disk.refuse("write " + path, StoreError.IO_ERROR).refuse("delete " + path, StoreError.IO_ERROR);
         assertThatThrownBy(() -> files.create(2 * BYTES, 512))
@@ -149,10 +149,10 @@ class SegmentFilesTest {
             LogFixture.appendFlushed(log, 0, 200);
             long first = log.segmentEnd(0);
             recorded.refuse("sync", StoreError.TOO_MANY_OPEN_FILES);
-            log.deleteSegmentsBefore(first, Runnable::run);
+            log.deleteSegmentsBefore(first);
             failing.losePowerAtWrite(seed % 3 + 1);
             try {
-                log.deleteSegmentsBefore(first + 2 * BYTES, Runnable::run);
+                log.deleteSegmentsBefore(first + 2 * BYTES);
             } catch (org.larchmq.store.io.PowerLoss lost) {
                 // at any step
             }
@@ -171,7 +171,7 @@ class SegmentFilesTest {
             creator.start();
             Await.until("the creator waits", () -> creator.getState() == Thread.State.BLOCKED || !creator.isAlive());
         });
-        files.deleteFirst(1, true, Runnable::run);
+        files.deleteFirst(1, true);
         creator.join(60_000);
         assertThat(disk.changes())
                 .startsWith(
@@ -185,7 +185,7 @@ class SegmentFilesTest {
         SegmentFiles files = open(disk);
         files.begin(files.create(0, 512), false); // not whole: it is never kept
         for (int i = 1; i < 6; i++) files.begin(files.create(i * BYTES, BYTES), false);
-        files.deleteFirst(5, true, Runnable::run);
+        files.deleteFirst(5, true);
         assertThat(disk.list(LOG)).containsExactly(Segment.fileName(5 * BYTES), "spare-1", "spare-2");
         files.deleteSpares();
         assertThat(disk.list(LOG)).containsExactly(Segment.fileName(5 * BYTES));
@@ -196,9 +196,9 @@ class SegmentFilesTest {
         SegmentFiles files = open(disk);
         for (int i = 0; i < 3; i++) files.begin(files.create(i * BYTES, BYTES), false);
         disk.refuse("delete", StoreError.IO_ERROR);
-        assertThatThrownBy(() -> files.deleteFirst(2, false, Runnable::run)).isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> files.deleteFirst(2, false)).isInstanceOf(StoreException.class);
         assertThat(files.all()).hasSize(3);
-        files.deleteFirst(2, false, Runnable::run);
+        files.deleteFirst(2, false);
         assertThat(files.all()).hasSize(1);
     }
 

@@ -114,7 +114,7 @@ final class StoredLog implements DiskLog {
 
     @Override
     public void deleteBefore(long offset, Random chance) {
-        log.deleteSegmentsBefore(offset, Runnable::run);
+        log.deleteSegmentsBefore(offset);
     }
 
     @Override
