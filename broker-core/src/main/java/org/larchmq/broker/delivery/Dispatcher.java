@@ -50,6 +50,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final DueDeadLetters dueDeadLetters;
     private final StoredMessage message;
     private final Clock clock;
+    private final long originNanos;
     private final RedeliveryRules redeliveryRules;
     private final BranchKeys branchKeys;
     private final Forwarder forwarder;
@@ -87,6 +88,7 @@ public final class Dispatcher implements DeliveryTurn {
         this.dueDeadLetters = new DueDeadLetters(() -> ledger.bytesOfNextBatch(log.endOffset()));
         this.message = new StoredMessage(log);
         this.clock = clock;
+        this.originNanos = Math.min(0, clock.nanoTime());
         this.redeliveryRules = redeliveryRules;
         this.forwarder = new Forwarder(state, journal, log, clock::currentTimeMillis);
         this.expired = new ExpiredMessages(redeliveryRules, forwarder);
@@ -357,9 +359,9 @@ public final class Dispatcher implements DeliveryTurn {
         return clock;
     }
 
-    /** Of a clock that nobody sets. */
-    long monotonicMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+    /** Reads a clock that nobody sets. Unlike nanoTime it is never negative, so 0 can stand for "at once". */
+    public long monotonicMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - originNanos);
     }
 
     RedeliveryRules redeliveryRules() {

@@ -1,11 +1,9 @@
 package org.larchmq.broker.schedule;
 
-import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.loop.ShardLoop;
-import org.larchmq.store.io.Clock;
 
 /** Wakes the delivery when messages have waited out their redelivery delay. Shard thread only. */
 public final class RedeliveryTimer {
@@ -15,14 +13,12 @@ public final class RedeliveryTimer {
     private final Dispatcher dispatcher;
     private final CommitCycle cycle;
     private final ShardLoop loop;
-    private final Clock clock;
     private long endsAtMillis = Long.MAX_VALUE;
 
     public RedeliveryTimer(Foundation shard, Dispatcher dispatcher) {
         this.dispatcher = dispatcher;
         this.cycle = shard.cycle();
         this.loop = shard.loop();
-        this.clock = shard.clock();
         dispatcher.onDelayed(() -> loop.execute(() -> {
             start();
             cycle.schedule();
@@ -33,7 +29,7 @@ public final class RedeliveryTimer {
         if (cycle.isDown()) return;
         long next = dispatcher.releaseDelayed();
         if (next >= endsAtMillis) return;
-        long now = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        long now = dispatcher.monotonicMillis();
         long due = Math.min(next, now + LONGEST_WAIT_MILLIS);
         endsAtMillis = due;
         loop.executeLater(
