@@ -19,10 +19,8 @@ final class Key<C extends Taker> {
     long looksAtMillis;
     /** The first message for which it rests. */
     long restsFor;
-    /** When the back-off of that message is over. */
-    private long firstRestsUntilMillis;
-    /** The message whose back-off ends last. */
-    private long restsLongestFor;
+    /** Null unless it rests for more than one message. */
+    private KeyBackOffs backOffs;
     /** Whether an administrator has had it go on since it was parked, so that attempts before that do not count. */
     boolean retried;
     /** The holder in whose list of stalled keys it is; null for none. */
@@ -116,26 +114,28 @@ final class Key<C extends Taker> {
 
     /** Takes note of a message's back-off. Returns whether the key rests longer because of it. */
     boolean restFor(long place, long untilMillis) {
-        if (!isResting() || place <= restsFor) {
-            restsFor = place;
-            firstRestsUntilMillis = untilMillis;
+        if (isResting()) {
+            if (backOffs == null) backOffs = new KeyBackOffs(restsFor, restsUntilMillis);
+            backOffs.add(place, untilMillis);
         }
+        if (!isResting() || place < restsFor) restsFor = place;
         if (untilMillis <= restsUntilMillis) return false;
-        restsLongestFor = place;
         restsUntilMillis = untilMillis;
         return true;
     }
 
     /** Drops the back-offs of messages that have expired or were removed, and ends the rest when it is over. */
     void reviewRest(LongPredicate isSettled, long nowMillis) {
-        if (isSettled.test(restsFor)) {
-            restsFor = restsLongestFor;
-            firstRestsUntilMillis = restsUntilMillis;
-        } else if (isSettled.test(restsLongestFor)) {
-            restsLongestFor = restsFor;
-            restsUntilMillis = Math.min(restsUntilMillis, firstRestsUntilMillis);
+        if (backOffs != null && backOffs.dropSettled(isSettled)) {
+            restsFor = backOffs.firstPlace();
+            restsUntilMillis = backOffs.lastMillis();
         }
-        if (restsUntilMillis <= nowMillis || isSettled.test(restsFor)) restsUntilMillis = 0;
+        if (restsUntilMillis <= nowMillis || isSettled.test(restsFor)) endRest();
+    }
+
+    void endRest() {
+        restsUntilMillis = 0;
+        backOffs = null;
     }
 
     /** Null when nothing of the lane has waited in the line. */

@@ -307,7 +307,7 @@ public final class KeyOrder<C extends Taker> {
         Key<C> key = keys.get(hash);
         if (key == null || !key.isResting()) return false;
         key.retried = again;
-        key.restsUntilMillis = 0;
+        key.endRest();
         goOn(key);
         return true;
     }
@@ -329,8 +329,7 @@ public final class KeyOrder<C extends Taker> {
      * is to be passed over.
      */
     public void rest(int hash, long place, long untilMillis) {
-        Key<C> key = keys.use(hash);
-        if (untilMillis > key.restsUntilMillis) rest(key, place, untilMillis);
+        rest(keys.use(hash), place, untilMillis);
     }
 
     // ---- what was passed over

@@ -2,7 +2,11 @@ package org.larchmq.broker.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,5 +85,28 @@ class KeyTest {
         assertThat(key.restsUntilMillis).isEqualTo(KeyOrder.PARKED);
         key.reviewRest(place -> place == logged(2), 200);
         assertThat(key.isResting()).isFalse();
+    }
+
+    @Test
+    void theRestFollowsTheMessagesThatAreLeft() {
+        for (int seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            TreeMap<Long, Long> left = new TreeMap<>();
+            List<Long> places = new ArrayList<>();
+            for (int offset = random.nextInt(8); offset >= 0; offset--) places.add(logged(offset));
+            Collections.shuffle(places, random);
+            for (long place : places) {
+                left.put(place, 1L + random.nextInt(5));
+                key.restFor(place, left.get(place));
+            }
+            Collections.shuffle(places, random);
+            for (long settled : places) {
+                assertThat(key.restsFor).as("seed " + seed).isEqualTo(left.firstKey());
+                assertThat(key.restsUntilMillis).as("seed " + seed).isEqualTo(Collections.max(left.values()));
+                left.remove(settled);
+                key.reviewRest(place -> !left.containsKey(place), 0);
+            }
+            assertThat(key.isResting()).as("seed " + seed).isFalse();
+        }
     }
 }
