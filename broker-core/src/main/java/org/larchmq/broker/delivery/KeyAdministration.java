@@ -96,7 +96,7 @@ public final class KeyAdministration {
      * Moves the message for which a key rests, or is parked, to the dead letters; the key goes on.
      *
      * @throws ProtocolException ILLEGAL_STATE when the key waits for neither, is in a queue for dead letters, or
-     *     its message is damaged
+     *     its message is damaged; DISK_FULL when the disk has no room for the copy
      */
     public void deadLetter(Subscription subscription, String key) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
@@ -104,8 +104,10 @@ public final class KeyAdministration {
         long place = keyed == null ? -1 : keyed.order().restsFor(hash);
         if (place < 0) throw notResting(key);
         checkGivesUp(subscription);
-        redeliveries.giveUp(new WaitingMessage(
-                subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place)));
+        WaitingMessage first = new WaitingMessage(
+                subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place));
+        if (!dispatcher.forwarder().hasRoomFor(first)) throw noRoom(key);
+        redeliveries.giveUp(first);
         if (!keyed.isSettled(place)) throw damaged(key);
         keyed.order().closedBy(hash, place);
         keyed.order().resume(hash, false);
@@ -122,6 +124,13 @@ public final class KeyAdministration {
                 ErrorCode.ILLEGAL_STATE,
                 subscription.destination() + " is a queue for dead letters, where nothing is given up; re-drive, move"
                         + " or delete the message instead");
+    }
+
+    private static ProtocolException noRoom(String key) {
+        return new ProtocolException(
+                ErrorCode.DISK_FULL,
+                "the disk has no room to copy the first message of the key '" + key + "' to the dead letters; free"
+                        + " some space and try again, or delete the message");
     }
 
     private static ProtocolException damaged(String key) {

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
@@ -104,5 +108,23 @@ class RoomForDeadLettersTest {
         broker.answer(then -> client.prepareBranch(branch, then));
         broker.answer(then -> client.rollbackBranch(branch, then));
         assertItIsGivenUpWhenThereIsRoom();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAdministratorCannotGiveUpAKeyIntoTheReserve(boolean persistent) {
+        broker.answer(then -> client.admin("destination set queue://orders\tordering.exhausted\tpark", then));
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 9, reply -> {});
+        byte[] message = SimulatedClient.keyed("a", SimulatedClient.message(7, 1, new byte[1], persistent, 4, 0));
+        client.send(client.queue("orders"), message, code -> {});
+        broker.run();
+        client.session().giveBack(1, 1, OnReturn.NOTHING_SAID);
+        leaveFree(RESERVED_BYTES / 8);
+        Reply refused = broker.answer(then -> client.admin("keys deadletter a\torders", then));
+        assertThat(refused.code()).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(waitingIn("DLQ")).isZero();
+        leaveFree(4L * RESERVED_BYTES);
+        broker.answer(then -> client.admin("keys deadletter a\torders", then));
+        assertThat(waitingIn("DLQ")).isEqualTo(1);
     }
 }
