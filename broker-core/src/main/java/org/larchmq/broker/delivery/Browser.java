@@ -252,6 +252,7 @@ public final class Browser {
     }
 
     private boolean matches(StoredMessage message, int deliveryCount) {
+        if (queue.terms().noLocal() && queue.terms().owner().equals(message.publisher())) return false;
         if (selector == null) return true;
         try {
             return selector.matches(message.buffer(), message.at(), deliveryCount);

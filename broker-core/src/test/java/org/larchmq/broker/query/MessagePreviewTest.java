@@ -12,6 +12,7 @@ import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Schedule;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 
 /** What an administrator is shown of delayed messages and subscriptions before deleting them. */
@@ -59,5 +60,19 @@ class MessagePreviewTest extends QueryFixture {
         assertThat(listing.ofSubscription("other", "urgent", MessageListing.FIRST, 9, 0)
                         .items())
                 .isEmpty();
+    }
+
+    @Test
+    void aNoLocalSubscriptionDoesNotShowItsOwnersMessages() {
+        client.subscribe(1, "prices", "others", SimulatedClient.DURABLE | SimulatedClient.NO_LOCAL, "", 0, reply -> {});
+        client.closeConsumer(1, 0, reply -> {});
+        publish("prices", message());
+        publish("prices", message(false, 4));
+        SimulatedClient other = broker.connect("other");
+        broker.receipt(then -> other.send(other.handle(DestinationKind.TOPIC, "prices"), message(), then));
+        var page = administrator.messages().ofSubscription("shop", "others", MessageListing.FIRST, 9, 0);
+        assertThat(page.items())
+                .extracting(view -> MessageLayout.sequence(view.encoded(), 0))
+                .containsExactly(3L);
     }
 }
