@@ -175,10 +175,7 @@ public final class Backlog {
                 Cursor cursor = meter.cursor(subscription);
                 if (cursor.lowWater() >= meter.end()) continue;
                 itsMessages += cursor.unsettled(meter.end());
-                if (!limits.hasAge()) continue;
-                LaneMeter.Facts oldest = meter.head(subscription, cursor.lowWater());
-                if (oldest.bytes() == 0) continue; // nobody can consume it, so its age would refuse senders for ever
-                itsAgeMillis = Math.max(itsAgeMillis, oldest.ageMillis(nowMillis));
+                if (limits.hasAge()) itsAgeMillis = Math.max(itsAgeMillis, meter.ageMillis(subscription, nowMillis));
             }
             if (itsMessages > messages) byMessages = subscription;
             if (itsBytes > bytes) byBytes = subscription;

@@ -28,6 +28,8 @@ final class LaneMeter {
     private static final int MAX_STRETCHES = 256;
     private static final int MESSAGES_PER_STEP = 1000;
     private static final int READ_BYTES_PER_STEP = 1 << 20;
+    /** Damaged messages are read anew at each measurement, so only a few are passed over. */
+    private static final int MAX_READS_FOR_AGE = 8;
 
     private final Lane lane;
     private final boolean inMemory;
@@ -139,6 +141,21 @@ final class LaneMeter {
         // the newest stretches stay exact, because they decide what is kept
         while (stretches.size() > MAX_STRETCHES * 3 / 4)
             stretches.set(0, stretches.get(0).and(stretches.remove(1)));
+    }
+
+    /**
+     * Returns the age of a subscription's oldest readable message; 0 when none is found. Nobody can consume a damaged
+     * message, so its age would refuse senders for ever.
+     */
+    long ageMillis(Subscription subscription, long nowMillis) {
+        Cursor cursor = cursor(subscription);
+        long offset = cursor.lowWater();
+        for (int i = 0; i < MAX_READS_FOR_AGE && offset < end(); i++) {
+            Facts oldest = head(subscription, offset);
+            if (oldest.bytes > 0) return oldest.ageMillis(nowMillis);
+            offset = cursor.firstUnsettledFrom(offset + 1);
+        }
+        return 0;
     }
 
     /** Returns size and time of the oldest message of a subscription, which is read once. */

@@ -112,4 +112,15 @@ class BacklogsTest extends OrdersQueue {
         pass(2_000);
         assertThat(broker.loop.timers()).isLessThanOrEqualTo(before + 1);
     }
+
+    @Test
+    void damagedMessagesDoNotHideTheAgeOfLaterOnes() {
+        send(3, message());
+        set("limit.age", "1min");
+        restartWithDamageAt(0, 1);
+        pass(120_000);
+        assertThat(trySending(orders().id())).isEqualTo(ErrorCode.LIMIT_REACHED);
+        worker(1).acknowledge(3);
+        assertThat(trySending(orders().id())).isEqualTo(ErrorCode.OK);
+    }
 }
