@@ -1,7 +1,6 @@
 package org.larchmq.broker.settings;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -42,13 +41,5 @@ public record DestinationRules(TreeMap<DestinationPattern, Map<DestinationSettin
         DestinationSetting<?> setting = DestinationSettings.find(name);
         setting.read(value);
         values.computeIfAbsent(pattern, absent -> new HashMap<>()).put(setting, value);
-    }
-
-    /** The rules whose pattern names a destination, the most exact one first. */
-    public List<Rule> of(boolean isTopic, String destination) {
-        return values.entrySet().stream()
-                .filter(rule -> rule.getKey().matches(isTopic, destination))
-                .map(rule -> new Rule(rule.getKey(), rule.getValue()))
-                .toList();
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
@@ -257,8 +258,8 @@ class ConfigurationTest {
     void aRuleOfTheFileReachesTheBrokerAndAWrongOneNamesItsLine() throws IOException {
         Path good = file("destinations:\n  rules:\n    queue://a.>:\n      expiry.queue: old\n");
         BrokerSettings settings = bind(load(Optional.of(good), Map.of()));
-        assertThat(settings.destinations().rules().of(false, "a.b").get(0).values())
-                .containsEntry(DestinationSettings.EXPIRY_QUEUE, "old");
+        assertThat(settings.destinations().rules())
+                .isEqualTo(DestinationRules.NONE.with("queue://a.>", DestinationSettings.EXPIRY_QUEUE, "old"));
         Path unknown = file("destinations.rules:\n  queue://a:\n    expire.queue: old\n");
         assertThatThrownBy(() -> load(Optional.of(unknown), Map.of()))
                 .hasMessage(unknown + ":3: destinations have no setting 'expire.queue'; did you mean 'expiry.queue'?");
