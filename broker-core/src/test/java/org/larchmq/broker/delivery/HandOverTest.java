@@ -2,10 +2,13 @@ package org.larchmq.broker.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.RecordingLink;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DeliveryDetails;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -95,5 +98,45 @@ class HandOverTest {
         assertThat(late.unsettled()).isZero();
         fixture.consumer(early, "", link);
         assertThat(link.take()).hasSize(1);
+    }
+
+    private Consumer askForDetails(Subscription of, RecordingLink link) {
+        Consumer consumer = TestConsumer.of(1, link, "", MANY);
+        consumer.askForDetails();
+        fixture.dispatcher.feed(of).attach(consumer);
+        fixture.run();
+        return consumer;
+    }
+
+    @Test
+    void detailsSayWhereAndWhenAMessageWasStored() {
+        Subscription orders = fixture.queue("orders");
+        long began = fixture.clock.currentTimeMillis();
+        for (boolean persistent : new boolean[] {true, true, false}) {
+            fixture.send(orders, 1, persistent, null);
+            fixture.broker.advance(1_000);
+        }
+        List<DeliveryDetails> told = new ArrayList<>();
+        Consumer consumer = askForDetails(orders, new RecordingLink() {
+            @Override
+            public void deliverWithDetails(
+                    int id, long sequence, int count, MessageRef message, Trail trail, DeliveryDetails details) {
+                told.add(details);
+            }
+        });
+        fixture.redeliveries.giveBack(consumer, 2, 1, true);
+        fixture.run();
+        DeliveryDetails second = new DeliveryDetails(1, began + 1_000);
+        DeliveryDetails inMemory = new DeliveryDetails(0, DeliveryDetails.NOT_STORED);
+        assertThat(told).containsExactly(new DeliveryDetails(0, began), second, inMemory, second);
+    }
+
+    @Test
+    void aProtocolWithoutDetailsStillGetsTheMessage() {
+        Subscription orders = fixture.queue("orders");
+        fixture.send(orders, 1);
+        RecordingLink link = new RecordingLink();
+        askForDetails(orders, link);
+        assertThat(link.take()).singleElement().asString().startsWith("deliver 1:1");
     }
 }

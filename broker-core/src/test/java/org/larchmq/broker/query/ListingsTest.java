@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.session.Views.ConsumerView;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
@@ -120,5 +122,40 @@ class ListingsTest {
                 .first()
                 .extracting("name", "client", "durable", "lag")
                 .containsExactly("eu", "shop", true, 1L);
+    }
+
+    private void send(String queue, int messages, long deliverAtMillis) {
+        for (int i = 0; i < messages; i++) {
+            byte[] message = SimulatedClient.message(7, i, new byte[1], true, 4, 0, null, deliverAtMillis);
+            broker.receipt(then -> client.send(client.queue(queue), message, then));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NAME,abcde", "UNSETTLED,ecabd", "DELAYED,bacde", "CONSUMERS,dceab", "IN,ceabd", "OUT,cabde"})
+    void eachOrderPutsTheLargestFirstAndTiesByName(Listings.Order order, String expected) {
+        send("e", 4, 0);
+        send("c", 5, 0);
+        send("b", 1, 2_000_000_000_000L);
+        send("a", 1, 0);
+        int id = 0;
+        for (String queue : List.of("c", "d", "d", "e"))
+            client.consume(++id, DestinationKind.QUEUE, queue, "", id == 1 ? 2 : 0, reply -> {});
+        broker.run();
+        broker.answer(then -> client.acknowledge(true, then, new long[] {1, 1, 2}));
+        for (int limit : new int[] {1, 2, 5}) {
+            assertThat(all(after -> listings.destinations(ALL, order, after, limit)))
+                    .extracting(view -> view.destination().replace("queue://", ""))
+                    .containsExactly(expected.split(""));
+        }
+    }
+
+    @Test
+    void onlyExistingQueuesForDeadLettersAreNamed() {
+        broker.administer(shard -> shard.changes().set("queue://a", "expiry.queue", "old"));
+        broker.administer(shard -> shard.changes().set("queue://b", "expiry.queue", "missing"));
+        List.of("old", "a", "DLQ").forEach(client::queue);
+        client.handle(DestinationKind.TOPIC, "missing");
+        assertThat(listings.deadLetterQueues()).containsExactly("DLQ", "old");
     }
 }

@@ -2,16 +2,22 @@ package org.larchmq.broker.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
 
 class SpaceReportTest {
-    private final SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+    private final SimulatedDisk disk = new SimulatedDisk(1);
+    private final SimulatedBroker broker = SimulatedBroker.on(disk, new SimulatedClock());
     private final SimulatedClient client = broker.connect();
     private final int orders = client.queue("orders");
 
@@ -44,7 +50,7 @@ class SpaceReportTest {
 
     @Test
     void anEmptyBrokerKeepsNothing() {
-        assertThat(space()).isEqualTo(new SpaceUsage(0, java.util.List.of()));
+        assertThat(space()).isEqualTo(new SpaceUsage(0, List.of()));
     }
 
     @Test
@@ -66,6 +72,33 @@ class SpaceReportTest {
         broker.run();
         client.acknowledge(true, reply -> {}, new long[] {1, 1, 1});
         broker.run();
-        assertThat(space()).isEqualTo(new SpaceUsage(0, java.util.List.of()));
+        assertThat(space()).isEqualTo(new SpaceUsage(0, List.of()));
+    }
+
+    @Test
+    void aFailureOfTheStoreGoesToTheCallerAlone() {
+        List<StoreException> failures = new ArrayList<>();
+        broker.fillTheLog(disk, Integer.MAX_VALUE);
+        SpaceReport report = broker.shard.administrator().space();
+        report.count(usage -> broker.journal().append(new TransactionRolledBack(1L << 40)), failures::add);
+        broker.run();
+        assertThat(failures).extracting(StoreException::error).containsExactly(StoreError.DISK_FULL);
+        assertThat(space().holders()).isEmpty();
+    }
+
+    @Test
+    void aBrokenInvariantEndsTheShardAndOtherCounts() {
+        List<Object> told = new ArrayList<>();
+        RuntimeException broken = new IllegalStateException("broken");
+        SpaceReport report = broker.shard.administrator().space();
+        report.count(
+                usage -> {
+                    throw broken;
+                },
+                told::add);
+        report.count(told::add, told::add);
+        broker.loop.runAll();
+        assertThat(broker.failure).isSameAs(broken);
+        assertThat(told).isEmpty();
     }
 }

@@ -1,0 +1,29 @@
+package org.larchmq.broker.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MechanismTest {
+    @Test
+    void theSaferMechanismComesFirstHoweverTheyAreListed() {
+        assertThat(Mechanism.parseList(" PLAIN , SCRAM-SHA-256,PLAIN"))
+                .containsExactly(Mechanism.SCRAM_SHA_256, Mechanism.PLAIN);
+    }
+
+    @Test
+    void plainIsAllowedOnlyWhenItIsNamed() {
+        assertThat(Mechanism.parseList("SCRAM-SHA-256")).containsExactly(Mechanism.SCRAM_SHA_256);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",", "PLAIN,", "SCRAM_SHA_256", "PLAIN,SCRAM-SHA-1", "PLAIN SCRAM-SHA-256"})
+    void aMistypedListIsRefusedWhole(String names) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Mechanism.parseList(names))
+                .withMessageStartingWith("must be SCRAM-SHA-256, PLAIN");
+    }
+}
