@@ -119,4 +119,19 @@ class IdleHoldersTest {
                         .code())
                 .isEqualTo(ErrorCode.OK);
     }
+
+    @Test
+    void idleWorkIsEndedThoughTheLogWasFullAtFirst() {
+        stage();
+        work(true);
+        broker.fillTheLog(disk, Integer.MAX_VALUE);
+        passSeconds(200);
+        capacity = disk.heldBytes() + RESERVED_BYTES;
+        disk.capacity(capacity);
+        makeShort();
+        passSeconds(5);
+        assertThat(commit().text()).contains("nothing came for this transaction");
+        assertThat(broker.answer(then -> client.prepareBranch(BRANCH, then)).text())
+                .contains("rolled back");
+    }
 }
