@@ -85,7 +85,7 @@ public final class Relocation {
     private long checkpointAskedFor;
 
     private long againAtLogEnd;
-    private long againAtMillis;
+    private long againAtMillis = Long.MIN_VALUE;
 
     /** @param checkpointSoon what has a checkpoint taken before its time: only that frees what was emptied */
     public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Runnable checkpointSoon) {

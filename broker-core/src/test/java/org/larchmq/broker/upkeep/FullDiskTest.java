@@ -25,7 +25,9 @@ class FullDiskTest {
     private static final BrokerSettings.Store SMALL_STORE = new BrokerSettings.Store(
             BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, RESERVED_BYTES, 300, 1 << 20, 1 << 20);
 
-    private final SimulatedClock clock = new SimulatedClock();
+    /** Its nanoTime is negative, as that of a JVM may be. */
+    private final SimulatedClock clock = new SimulatedClock().advanceMillis(-1_000_000_000);
+
     private final SimulatedDisk disk = new SimulatedDisk(1).capacity(16 << 20);
 
     @Test
