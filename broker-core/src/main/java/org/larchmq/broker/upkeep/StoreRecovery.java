@@ -78,8 +78,14 @@ public final class StoreRecovery {
 
     /** Going on from such a checkpoint would silently leave out the entries between it and the log. */
     private StoreException olderThan(CommitLog log, long checkpoint) {
-        String detail = "the checkpoint is of physicalOffset " + checkpoint + ", but the log begins at " + log.startOffset();
-        return new StoreException(StoreError.DAMAGED_CATALOG, disk.describe(DataDirectory.CATALOG), StoreException.NO_OFFSET, detail, null);
+        String detail =
+                "the checkpoint is of physicalOffset " + checkpoint + ", but the log begins at " + log.startOffset();
+        return new StoreException(
+                StoreError.DAMAGED_CATALOG,
+                disk.describe(DataDirectory.CATALOG),
+                StoreException.NO_OFFSET,
+                detail,
+                null);
     }
 
     private long checkpointOffset;

@@ -32,8 +32,6 @@ class SeveralBackOffsTest extends OrdersQueue {
         pass(59_000);
         assertGotNothing(next);
         pass(1_000);
-        assertThat(next.got())
-                .isSorted()
-                .hasSize(Collections.frequency(List.of(tags.split(" ")), "blue"));
+        assertThat(next.got()).isSorted().hasSize(Collections.frequency(List.of(tags.split(" ")), "blue"));
     }
 }

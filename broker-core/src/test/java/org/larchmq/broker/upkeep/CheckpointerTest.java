@@ -3,7 +3,6 @@ package org.larchmq.broker.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
-import org.larchmq.broker.journal.MessageEntry.LargePart;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.commit.SimulatedLoop;
+import org.larchmq.broker.journal.MessageEntry.LargePart;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.settings.BrokerSettings;
