@@ -67,7 +67,7 @@ final class Producer {
     /** A sequence is stored. */
     void stored(long sequence) {
         if (forgottenBelow == Long.MAX_VALUE) forgottenBelow = sequence;
-        if (used > 0 && sequence - 1 == runs[used - 1]) {
+        if (used > 0 && sequence - 1 == runs[used - 1] && sequence != Long.MIN_VALUE) { // a run must not wrap around
             runs[used - 1] = sequence;
             return;
         }
