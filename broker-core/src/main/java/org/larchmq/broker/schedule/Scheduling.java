@@ -108,8 +108,13 @@ public final class Scheduling {
 
     private void index(CompletableFuture<Void> indexed) {
         if (shard.cycle().isEnding()) return;
-        if (schedule.index()) shard.loop().execute(() -> index(indexed));
-        else indexed.complete(null);
+        try {
+            if (schedule.index()) shard.loop().execute(() -> index(indexed));
+            else indexed.complete(null);
+        } catch (RuntimeException e) {
+            indexed.completeExceptionally(e);
+            shard.cycle().fail(e); // the index lacks part of a run now
+        }
     }
 
     /** Ids can be guessed from one another, so knowing one is not enough. */

@@ -12,13 +12,13 @@ import org.larchmq.store.log.CommitLogSettings;
 import org.larchmq.store.log.SegmentHead;
 
 /** A cycle over a simulated disk that flushes at once, and takes no checkpoints. */
-final class CommitFixture {
-    final SimulatedClock clock = new SimulatedClock();
-    final SimulatedLoop loop = new SimulatedLoop(clock);
-    final List<RuntimeException> failures = new ArrayList<>();
-    final CommitCycle cycle;
+public final class CommitFixture {
+    public final SimulatedClock clock = new SimulatedClock();
+    public final SimulatedLoop loop = new SimulatedLoop(clock);
+    public final List<RuntimeException> failures = new ArrayList<>();
+    public final CommitCycle cycle;
 
-    CommitFixture() {
+    public CommitFixture() {
         this(nobody());
     }
 

@@ -108,6 +108,11 @@ public final class TestState {
         return read(restored, entriesInCatalog);
     }
 
+    /** Returns a copy of the disk with the queue pages. */
+    public SimulatedDisk copyOfDisk() {
+        return disk.copy();
+    }
+
     /** Begins a segment with the state at its head: what is before it may go from now on, when nothing needs it. */
     public void beginSegment() {
         head.clear();
