@@ -307,4 +307,33 @@ class ForwarderTest {
         broker.advance(60_000);
         assertThat(receive("expired")).hasSize(1);
     }
+
+    private byte[] sendTheLargestBody() {
+        int orders = client.queue("orders");
+        for (int bytes = broker.shard.log().maxPayloadBytes(); ; bytes -= 64) {
+            byte[] body = new byte[bytes];
+            byte[] message = SimulatedClient.message(7, ++sequence, body, true, 4, 0);
+            if (broker.receipt(then -> client.send(orders, message, then)) == ErrorCode.OK) return body;
+        }
+    }
+
+    @Test
+    void theLargestMessageLosesItsReasonButFindsItsWayBack() {
+        byte[] body = sendTheLargestBody();
+        Failure wordy = new Failure("€".repeat(10_000), "€".repeat(10_000), 3, "shop");
+        forwarder().giveUp(new WaitingMessage(queue("orders").onlySubscription(), 4, 0, false), queue("dead"), wordy);
+        assertThat(receive("orders")).isEmpty();
+        assertThat(receive("dead").get(0).trail())
+                .isEqualTo(new Trail(DestinationKind.QUEUE, "orders", "", "given up", "", 3, clock.currentTimeMillis(), "", 0));
+        forwarder().redrive(new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false));
+        assertThat(receive("dead")).isEmpty();
+        assertThat(receive("orders").get(0).body()).isEqualTo(body);
+    }
+
+    @Test
+    void anUndecidedHalfOfADeletedQueueStillHasATrail() {
+        Trail trail = forwarder().trailOf(null, 999, queue("dead"));
+        assertThat(trail.originName()).isEqualTo("(deleted)");
+        assertThat(trail.reason()).startsWith("UNDECIDED");
+    }
 }

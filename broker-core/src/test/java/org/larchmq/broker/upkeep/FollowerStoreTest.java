@@ -1,6 +1,7 @@
 package org.larchmq.broker.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.commit.SimulatedLoop;
+import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedBroker.SmallLog;
@@ -17,6 +20,8 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.io.StoreException;
+import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.log.LogRange;
 import org.larchmq.store.log.ReplicaLog;
 
@@ -213,5 +218,53 @@ class FollowerStoreTest {
         while (follower.apply(mark)) {}
         follower.log().keepProof(mark);
         checkpointer.safeUpTo(mark);
+    }
+
+    @Test
+    void aFollowerThatDiffersFromItsLeaderIsRebuiltFromTheLog() {
+        FollowerStore follower = open(followerDisk);
+        SimulatedLoop loop = new SimulatedLoop(clock);
+        Checkpointer checkpointer = checkpointer(follower, loop, Runnable::run);
+        send(9);
+        follow(follower, checkpointer);
+        follower.complete();
+        int bills = follower.state().find(false, "bills").onlySubscription().id();
+        follower.state().apply(follower.appliedOffset(), 0, new Settled(bills, 3, OffsetRanges.of(0))); // in no log
+        checkpointer.takeSoon();
+        checkpointer.checkpointIfDue();
+        loop.runAll();
+        assertThat(follower.difference()).isNull();
+        send(300);
+        follow(follower, checkpointer);
+        assertThat(follower.difference()).contains("bills", "priority 3");
+        follower.close();
+        assertThat(open(followerDisk.afterProcessDeath()).lead().state().find(false, "bills").unsettledMessages())
+                .isEqualTo(103);
+    }
+
+    @Test
+    void aTakeOverOnABrokenDiskFailsAndLosesNothing() {
+        FollowerStore follower = open(followerDisk);
+        send(9);
+        pull(follower.log());
+        follower.force();
+        followerDisk.failAtChange(1, SimulatedDisk.Fault.BROKEN);
+        assertThatThrownBy(follower::lead).isInstanceOf(StoreException.class);
+        follower.force(); // a late flush must leave the closed log alone
+        assertThat(open(followerDisk.afterPowerLoss()).lead().state().find(false, "bills").unsettledMessages())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aFullFollowerReportsThatItCannotLead() {
+        FollowerStore follower = open(followerDisk);
+        send(9);
+        pull(follower.log());
+        assertThat(follower.pressure()).isZero();
+        followerDisk.capacity(0);
+        for (int i = 0; i < 10; i++) send(100);
+        assertThatThrownBy(() -> pull(follower.log())).isInstanceOf(StoreException.class);
+        assertThat(follower.pressure()).isEqualTo(CommitLog.REFUSING);
+        assertThat(follower.hasRoomToLead()).isFalse();
     }
 }

@@ -6,10 +6,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.Destination;
@@ -267,5 +269,56 @@ class ScrubTest {
 
     private void repair() {
         LogRepair.repair(disk, "commitlog", CommitLogSettings.withSegmentSize(1 << 20, 1L << 30), 0, lost -> {});
+    }
+
+    @Test
+    void theMenderIsToldEachDamagedRangeOnTheLoop() {
+        storeAndSettleHalf();
+        for (int message : new int[] {1, 6, 7}) disk.flipBit(FIRST_SEGMENT, (places[message] + 70) * 8);
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        List<List<Long>> ranges = new ArrayList<>();
+        broker.runtime.scrub().mendedBy((from, to) -> ranges.add(List.of(from, to)));
+        broker.runtime.scrub().run(ReadPace.NONE);
+        assertThat(ranges).isEmpty();
+        broker.run();
+        assertThat(ranges).containsExactly(List.of(places[1], places[2]), List.of(places[6], places[8]));
+        assertThat(said().get(0)).startsWith("LMQ113").doesNotContain("larchmq repair");
+    }
+
+    @Test
+    void aLaterPassIsSilentUntilNewDamageAppears() {
+        storeAndSettleHalf();
+        RecoveredStore store = OpenStore.on(disk, clock);
+        SimulatedLoop loop = new SimulatedLoop(clock);
+        Scrub scrub = new Scrub(store, loop, clock, Long.MAX_VALUE);
+        scrub.runAgain(store.log().scrub());
+        loop.runAll();
+        assertThat(said()).isEmpty();
+        disk.flipBit(FIRST_SEGMENT, (places[7] + 70) * 8);
+        scrub.runAgain(store.log().scrub());
+        scrub.stop();
+        scrub.runAgain(store.log().scrub());
+        loop.runAll();
+        assertThat(scrub.damagedPlaces()).as("a stopped pass finds nothing").isOne();
+        assertThat(scrub.isStopped()).isTrue();
+    }
+
+    @Test
+    void aQueuePageIsReportedOnlyIfASecondLookConfirmsIt() {
+        SimulatedBroker broker = SimulatedBroker.on(disk, clock);
+        SimulatedClient client = broker.connect();
+        for (int i = 1; i <= 1_000; i++) {
+            client.send(client.queue("orders"), SimulatedClient.message(7, i, new byte[1], true, 4, 0), code -> {});
+        }
+        broker.stop();
+        broker = SimulatedBroker.on(disk, clock);
+        broker.run();
+        String pages = "queues/000000.pages";
+        for (int page = 1; page <= 2; page++) disk.flipBit(pages, (page * 4096 + 1_000) * 8);
+        broker.runtime.scrub().run(ReadPace.NONE);
+        disk.flipBit(pages, (4096 + 1_000) * 8); // as if it had been read during a write
+        broker.run();
+        assertThat(broker.runtime.scrub().damagedPlaces()).isOne();
+        assertThat(said().get(0)).contains("LMQ115", "page 2");
     }
 }

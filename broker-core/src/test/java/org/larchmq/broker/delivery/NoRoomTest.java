@@ -1,0 +1,72 @@
+package org.larchmq.broker.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.deadletter.Failure;
+import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.shard.OrdersQueue;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.store.io.StoreException;
+
+class NoRoomTest extends OrdersQueue {
+    private Worker worker;
+
+    private WaitingMessage firstOfTwo(boolean persistent) {
+        worker = worker(0);
+        send(2, message().persistent(persistent));
+        return new WaitingMessage(subscription(), 4, 0, !persistent);
+    }
+
+    private boolean copyToDeadLetters(WaitingMessage message, int queueId) {
+        Failure why = new Failure(Failure.SPENT, "", 1, "");
+        return broker.dispatcher().forwarder().giveUp(message, broker.shard.state().destination(queueId), why);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPostponedMessageLetsOthersPassAndComesBackOnce(boolean persistent) {
+        NoRoom.tryOrWait(firstOfTwo(persistent), broker.dispatcher(), () -> false);
+        worker.credit(10);
+        broker.advance(NoRoom.AGAIN_MILLIS - 1);
+        assertGot(worker, 2);
+        pass(5 * NoRoom.AGAIN_MILLIS);
+        assertGot(worker, 1);
+        assertThat(worker.client.deliveries).as("no attempt is used up").allMatch(delivery -> delivery.count() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMessagePurgedWhilePostponedDoesNotComeBack(boolean persistent) {
+        NoRoom.tryOrWait(firstOfTwo(persistent), broker.dispatcher(), () -> false);
+        purge(ANY);
+        worker.credit(10);
+        pass(5 * NoRoom.AGAIN_MILLIS);
+        assertGotNothing(worker);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCopyThatTheFullLogRefusesLosesNothing(boolean persistent) {
+        int dead = producer.queue("dead");
+        WaitingMessage message = firstOfTwo(persistent);
+        fillTheLog();
+        NoRoom.tryOrWait(message, broker.dispatcher(), () -> copyToDeadLetters(message, dead));
+        makeRoom();
+        worker.credit(10);
+        assertGot(worker, 1, 2);
+        assertThat(numbersIn("dead")).isEmpty();
+    }
+
+    @Test
+    void aStoppedLogIsNotTakenForAFullOne() {
+        int dead = producer.queue("dead");
+        WaitingMessage message = firstOfTwo(true);
+        broker.shard.log().abandon(new IllegalStateException("another broker leads"));
+        assertThatThrownBy(() -> NoRoom.tryOrWait(message, broker.dispatcher(), () -> copyToDeadLetters(message, dead)))
+                .isInstanceOf(StoreException.class);
+    }
+}
