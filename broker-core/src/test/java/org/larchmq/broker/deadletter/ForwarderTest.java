@@ -324,7 +324,8 @@ class ForwarderTest {
         forwarder().giveUp(new WaitingMessage(queue("orders").onlySubscription(), 4, 0, false), queue("dead"), wordy);
         assertThat(receive("orders")).isEmpty();
         assertThat(receive("dead").get(0).trail())
-                .isEqualTo(new Trail(DestinationKind.QUEUE, "orders", "", "given up", "", 3, clock.currentTimeMillis(), "", 0));
+                .isEqualTo(new Trail(
+                        DestinationKind.QUEUE, "orders", "", "given up", "", 3, clock.currentTimeMillis(), "", 0));
         forwarder().redrive(new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false));
         assertThat(receive("dead")).isEmpty();
         assertThat(receive("orders").get(0).body()).isEqualTo(body);

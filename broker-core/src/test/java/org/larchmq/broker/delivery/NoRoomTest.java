@@ -23,7 +23,9 @@ class NoRoomTest extends OrdersQueue {
 
     private boolean copyToDeadLetters(WaitingMessage message, int queueId) {
         Failure why = new Failure(Failure.SPENT, "", 1, "");
-        return broker.dispatcher().forwarder().giveUp(message, broker.shard.state().destination(queueId), why);
+        return broker.dispatcher()
+                .forwarder()
+                .giveUp(message, broker.shard.state().destination(queueId), why);
     }
 
     @ParameterizedTest

@@ -18,7 +18,8 @@ class DestinationTest {
             Destination topic = new Destination(1, DestinationKind.TOPIC, "prices");
             List<Subscription> all = new ArrayList<>();
             for (int id = 2; id < 8; id++) {
-                var terms = new SubscriptionTerms("me", "s" + id, random.nextBoolean(), false, random.nextBoolean(), "");
+                var terms =
+                        new SubscriptionTerms("me", "s" + id, random.nextBoolean(), false, random.nextBoolean(), "");
                 all.add(Subscription.ofTopic(terms.durable() ? id : 0, topic, terms, 0));
             }
             all.forEach(topic::add);
@@ -27,9 +28,11 @@ class DestinationTest {
                 Subscription leaving = all.get(random.nextInt(all.size()));
                 topic.remove(leaving);
                 left.remove(leaving);
-                assertThat(topic.hasDurableSubscriptions()).as("seed %d", seed)
+                assertThat(topic.hasDurableSubscriptions())
+                        .as("seed %d", seed)
                         .isEqualTo(left.stream().anyMatch(Subscription::isDurable));
-                assertThat(topic.hasNoLocalSubscriptions()).as("seed %d", seed)
+                assertThat(topic.hasNoLocalSubscriptions())
+                        .as("seed %d", seed)
                         .isEqualTo(left.stream().anyMatch(each -> each.terms().noLocal()));
             }
         }

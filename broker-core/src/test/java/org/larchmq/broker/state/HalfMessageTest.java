@@ -16,9 +16,18 @@ class HalfMessageTest {
     void aRowHasTheDocumentedLayout() {
         HalfMessage message = new HalfMessage(-1, 2, 3L << 40, 4, 5, 6, -7, 8, -9, 10, 11, 312, 313, 314, 9);
         ByteBuffer expected = ByteBuffer.allocate(3 * 80).position(80);
-        expected.putLong(-1).putLong(2).putLong(3L << 40).putLong(4).putLong(5).putLong(6).putLong(-7);
+        expected.putLong(-1)
+                .putLong(2)
+                .putLong(3L << 40)
+                .putLong(4)
+                .putLong(5)
+                .putLong(6)
+                .putLong(-7);
         expected.putInt(8).putInt(-9).putInt(10).putInt(11);
-        expected.putShort((short) 312).putShort((short) 313).putShort((short) 314).put((byte) 9);
+        expected.putShort((short) 312)
+                .putShort((short) 313)
+                .putShort((short) 314)
+                .put((byte) 9);
         ByteBuffer rows = ByteBuffer.allocate(3 * HalfMessage.BYTES);
         message.write(rows, HalfMessage.BYTES);
         assertThat(rows.array()).isEqualTo(expected.array());

@@ -35,7 +35,8 @@ class IndexAfterStartTest {
         int cachedPages = 4; // fewer than a run has
         state = new ShardState(new ConsumeQueueStore(disk, "queues", 1 << 14, cachedPages), new MemoryBudget(0), true);
         CheckpointCodec.restore(state, records);
-        scheduling = new Scheduling(new Foundation(state, null, null, shard.cycle, shard.loop, shard.clock), null, null);
+        scheduling =
+                new Scheduling(new Foundation(state, null, null, shard.cycle, shard.loop, shard.clock), null, null);
     }
 
     @Test

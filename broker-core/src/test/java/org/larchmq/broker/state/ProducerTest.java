@@ -107,7 +107,8 @@ class ProducerTest {
             producer.heard(number + 2);
             restart();
         }
-        assertThat(List.of(producer.committed(), producer.fenced(), producer.lastOffset())).containsExactly(7L, 8L, 9L);
+        assertThat(List.of(producer.committed(), producer.fenced(), producer.lastOffset()))
+                .containsExactly(7L, 8L, 9L);
     }
 
     @ParameterizedTest

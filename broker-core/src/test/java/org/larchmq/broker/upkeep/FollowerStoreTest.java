@@ -238,7 +238,11 @@ class FollowerStoreTest {
         follow(follower, checkpointer);
         assertThat(follower.difference()).contains("bills", "priority 3");
         follower.close();
-        assertThat(open(followerDisk.afterProcessDeath()).lead().state().find(false, "bills").unsettledMessages())
+        assertThat(open(followerDisk.afterProcessDeath())
+                        .lead()
+                        .state()
+                        .find(false, "bills")
+                        .unsettledMessages())
                 .isEqualTo(103);
     }
 
@@ -251,7 +255,11 @@ class FollowerStoreTest {
         followerDisk.failAtChange(1, SimulatedDisk.Fault.BROKEN);
         assertThatThrownBy(follower::lead).isInstanceOf(StoreException.class);
         follower.force(); // a late flush must leave the closed log alone
-        assertThat(open(followerDisk.afterPowerLoss()).lead().state().find(false, "bills").unsettledMessages())
+        assertThat(open(followerDisk.afterPowerLoss())
+                        .lead()
+                        .state()
+                        .find(false, "bills")
+                        .unsettledMessages())
                 .isEqualTo(3);
     }
 
