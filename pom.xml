@@ -124,7 +124,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
           <configuration>
-            <argLine>-Xmx1g ${surefire.jvm.args}</argLine>
+            <argLine>-Xmx1g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><java.awt.headless>true</java.awt.headless></systemPropertyVariables>
           </configuration>
