@@ -263,8 +263,7 @@ public final class CommitLog implements AutoCloseable {
         if (target == from) return;
         try {
             for (Segment segment : files.all()) {
-                boolean touched = segment.endOffset() > from && segment.baseOffset() < target;
-                if (touched) segment.force(false);
+                if (segment.endOffset() > from && segment.baseOffset() < target) segment.force(false);
             }
         } catch (StoreException e) {
             failure.set(e);
@@ -275,8 +274,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Reads the payload of an entry, from position to limit. Owner thread; valid until the next call of any method
-     * here.
+     * Reads the payload of an entry, from position to limit. Owner thread; valid until the next call of this log.
      *
      * @param sizeBytes length of the entry with its header
      * @throws StoreException DAMAGED_ENTRY when the disk does not return what was written
