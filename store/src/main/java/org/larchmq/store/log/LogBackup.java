@@ -82,7 +82,7 @@ public final class LogBackup implements AutoCloseable {
     public long copyTo(Disk target, long mark, ReadPace pace) {
         try (SegmentFiles now = segments()) {
             for (long at = files.all()[0].baseOffset(); at < mark; ) {
-                SegmentFiles holding = now.find(at) != null ? now : files; // an open file outlasts its deletion
+                SegmentFiles holding = now.find(at) != null ? now : files; // a deleted file lasts for a while
                 at = copySegment(holding, at, mark, target, pace);
             }
         }
