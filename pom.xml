@@ -44,6 +44,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
+    <h2.version>2.3.232</h2.version>
     <jmh.version>1.37</jmh.version>
   </properties>
 

@@ -27,6 +27,8 @@
     <dependency><groupId>org.jboss</groupId><artifactId>jboss-transaction-spi</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>jakarta.transaction</groupId><artifactId>jakarta.transaction-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><scope>provided</scope></dependency>
+    <!-- the business table of the rig half; not part of the distribution -->
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
@@ -38,13 +40,13 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- for bench/rigs xa-kill -->
-            <id>transaction-manager</id>
+            <!-- for bench/rigs xa-kill and half -->
+            <id>rig-libraries</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>narayana-jta,jboss-transaction-spi,jakarta.transaction-api,jboss-logging</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/transaction-manager</outputDirectory>
+              <includeArtifactIds>narayana-jta,jboss-transaction-spi,jakarta.transaction-api,jboss-logging,h2</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/rig-libraries</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -13,7 +13,6 @@
 
   <properties>
     <automatic.module.name>org.larchmq.cluster</automatic.module.name>
-    <h2.version>2.3.232</h2.version>
   </properties>
 
   <dependencies>

@@ -2,6 +2,7 @@ package org.larchmq.bench.rig;
 
 import java.util.List;
 import java.util.Locale;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 
 /** Judges times and rates, which mean something only on an idle machine. A rig includes it as a mixin, with its option. */
@@ -20,6 +21,22 @@ final class Goals {
         if (goal.isMet()) rig.say("goal met: %s", goal.text());
         else if (areOff) rig.say("goal missed, which --no-limits permits: %s", goal.text());
         else rig.failed("goal missed: %s", goal.text());
+    }
+
+    /** The goal for the start of a broker that was killed with millions of waiting messages. */
+    static Goal readyAfterKill(BrokerProcess broker) {
+        return Goal.of(
+                broker.secondsToReady() <= 10, "ready %.1f s after kill -9 (at most 10)", broker.secondsToReady());
+    }
+
+    /** The goal for the steps of the broker's loop. Pings are an upper bound: they also wait for the rig and for a processor. */
+    static Goal shortPauses(String when, Histogram pingMicros) {
+        return Goal.of(
+                pingMicros.getTotalCount() > 0 && pingMicros.getMaxValue() <= 10_000,
+                "%s the longest ping took %.1f ms (at most 10), and 99 %% took %.1f ms",
+                when,
+                pingMicros.getMaxValue() / 1e3,
+                pingMicros.getValueAtPercentile(99) / 1e3);
     }
 
     /** Returns the upper one of two in the middle. */

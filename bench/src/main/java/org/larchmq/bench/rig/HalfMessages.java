@@ -7,6 +7,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,29 +19,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
+import org.larchmq.bench.rig.BusinessTransactions.Mishap;
+import org.larchmq.bench.rig.BusinessTransactions.Moment;
+import org.larchmq.bench.rig.BusinessTransactions.Plan;
+import org.larchmq.bench.rig.Goals.Goal;
 import org.larchmq.bench.support.Jndi;
 import org.larchmq.jms.extension.Decision;
 import org.larchmq.jms.extension.HalfMessage;
 import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.jms.extension.Outcome;
-import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.TransactionalProducer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "half",
         description =
-                "Half messages with local transactions that commit, roll back, throw or never end, while the broker"
+                "Half messages with local transactions that commit, roll back, throw, are slow or die, while the broker"
                         + " is killed: what is delivered must be what the business table has (J15), row by row.")
 final class HalfMessages extends Rig {
+    private static final String GROUP = "rig";
+    private static final long EXECUTE_TIMEOUT_MILLIS = 1_000;
+    private static final int ROUNDS = 5;
     private static final int QUEUES = 3;
     private static final long RECEIVE_MILLIS = 500;
     private static final int LIMIT_SECONDS = 300;
     private static final int PING_SECONDS = 20;
     /** What an undecided message of this rig takes in the log, about. */
-    private static final int HALF_BYTES = 250;
+    private static final int HALF_BYTES = 160;
 
     private static final int SEGMENTS = 4;
     private static final long SEGMENT_BYTES = 16 << 20;
@@ -53,7 +62,7 @@ final class HalfMessages extends Rig {
     @Option(names = "--kills", defaultValue = "10", description = "kill -9 of the broker, while they send")
     private int kills;
 
-    @Option(names = "--measure", defaultValue = "5", description = "seconds of each measurement of rates; 0 for none")
+    @Option(names = "--measure", defaultValue = "2", description = "seconds of each measurement of rates; 0 for none")
     private int measureSeconds;
 
     @Option(
@@ -62,19 +71,31 @@ final class HalfMessages extends Rig {
             description = "half messages whose senders are gone, for example 1000000")
     private int undecided;
 
-    /** Half messages whose local transactions have ended; whoever comes first decides, as in a table of a database. */
-    private final Map<String, Boolean> business = new ConcurrentHashMap<>();
+    @Mixin
+    private Goals goals;
 
+    /** Whether a half message was committed, according to what its sender was told. */
+    private final Map<String, Boolean> told = new ConcurrentHashMap<>();
+
+    private final AtomicInteger deaths = new AtomicInteger();
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
     private final List<String> wrong = java.util.Collections.synchronizedList(new ArrayList<>());
     private final AtomicInteger sent = new AtomicInteger();
     private volatile boolean isDone;
     private ConnectionFactory factory;
+    private BusinessTransactions transactions;
+
+    @Override
+    void checkMachine() {
+        if (messages > 0) BusinessTable.checkDriver();
+    }
 
     @Override
     void run() throws Exception {
-        BrokerProcess.Spec spec =
-                broker(work.resolve("data"), "transactional.checkAfter=500ms", "transactional.executeTimeout=5s");
+        BrokerProcess.Spec spec = broker(
+                work.resolve("data"),
+                "transactional.checkAfter=500ms",
+                "transactional.executeTimeout=" + EXECUTE_TIMEOUT_MILLIS + "ms");
         if (undecided > 0) spec = spec.with("store.segmentSize=" + SEGMENT_BYTES + "B");
         factory = Jndi.connectionFactory(
                 jndiFactory, "failover:(" + spec.url() + ")?maxReconnectDelay=200", "ConnectionFactory");
@@ -87,7 +108,10 @@ final class HalfMessages extends Rig {
         checkAndStop(broker);
     }
 
-    private BrokerProcess decide(BrokerProcess first, BrokerProcess.Spec spec) throws InterruptedException {
+    private BrokerProcess decide(BrokerProcess first, BrokerProcess.Spec spec)
+            throws InterruptedException, SQLException {
+        BusinessTable table = new BusinessTable();
+        transactions = new BusinessTransactions(table);
         BrokerProcess broker = first;
         List<Thread> consumers = threads(QUEUES, this::consume);
         List<Thread> producers = threads(senders, this::send);
@@ -97,14 +121,15 @@ final class HalfMessages extends Rig {
             broker = startBroker(spec);
         }
         for (Thread producer : producers) producer.join();
-        say("%,d half messages sent over %d kills; %,d committed", sent.get(), kills, committed());
+        Set<String> orders = table.orders();
+        say("%,d half messages sent over %d kills; %,d committed", sent.get(), kills, orders.size());
         try (JMSContext stays = factory.createContext()) { // the senders are gone, and cannot be asked any more
-            LarchExtensions.of(stays).transactional("rig", new Business());
-            awaitDecisions();
+            LarchExtensions.of(stays).transactional(GROUP, transactions);
+            awaitDelivery(orders);
         }
         isDone = true;
         for (Thread consumer : consumers) consumer.join();
-        judge();
+        judge(orders);
         List<String> queues = new ArrayList<>();
         for (int i = 0; i < QUEUES; i++) queues.add("queue:half." + i);
         figures(spec).afterConsumers(queues);
@@ -118,13 +143,14 @@ final class HalfMessages extends Rig {
         running.kill();
         BrokerProcess broker = startBroker(spec);
         Histogram waits = UndecidedHalves.waits(port, PING_SECONDS);
+        goals.judge(this, Goals.readyAfterKill(broker));
+        goals.judge(this, Goals.shortPauses("in the " + PING_SECONDS + " s after the start", waits));
+        long limit = 2L * undecided * HALF_BYTES + SEGMENTS * SEGMENT_BYTES;
+        UndecidedHalves.LogBytes log = halves.logBytesWithTraffic(spec.data(), limit);
         say(
-                "ready %.1f s after kill -9; its loop kept others waiting for %.1f ms at most in the next %d s",
-                broker.secondsToReady(), waits.getMaxValue() / 1e3, PING_SECONDS);
-        long most = 2L * undecided * HALF_BYTES + SEGMENTS * SEGMENT_BYTES;
-        long bytes = halves.logBytesAfterTraffic(spec.data(), most);
-        say("the log has %,d MiB after as much traffic", bytes >> 20);
-        if (bytes > most) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
+                "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limit is %,d MiB",
+                log.peak() >> 20, log.afterwards() >> 20, limit >> 20);
+        if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
         return broker;
     }
 
@@ -154,18 +180,25 @@ final class HalfMessages extends Rig {
 
     // ---- rates
 
+    /** Compares in turns, since the speed of a disk drifts. */
     private void measure(int threads) throws InterruptedException {
-        double plain = rate(threads, (context, queue) -> {
-            var producer = context.createProducer();
-            return () -> producer.send(queue, "x");
-        });
-        double halves = rate(threads, (context, queue) -> {
-            TransactionalProducer producer = LarchExtensions.of(context).transactional("rate", new Always());
-            return () -> producer.send(queue, context.createTextMessage("x"), null);
-        });
-        say(
-                "%d senders: %,.0f persistent sends/s, %,.0f half messages/s: %.2f",
-                threads, plain, halves, halves / plain);
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            double plain = rate(threads, (context, queue) -> {
+                var producer = context.createProducer();
+                return () -> producer.send(queue, "x");
+            });
+            double halves = rate(threads, (context, queue) -> {
+                TransactionalProducer producer = LarchExtensions.of(context).transactional("rate", new Always());
+                return () -> producer.send(queue, context.createTextMessage("x"), null);
+            });
+            say("%d senders: %,.0f persistent sends/s, %,.0f half messages/s", threads, plain, halves);
+            ratios.add(halves / plain);
+        }
+        double ratio = Goals.median(ratios);
+        goals.judge(
+                this,
+                Goal.of(ratio >= 0.45, "%d senders reach %.2f of persistent sends (at least 0.45)", threads, ratio));
     }
 
     private interface Sender {
@@ -174,7 +207,7 @@ final class HalfMessages extends Rig {
 
     private double rate(int threads, Sender sender) throws InterruptedException {
         LongAdder count = new LongAdder();
-        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
         long end = warm + TimeUnit.SECONDS.toNanos(measureSeconds);
         List<Thread> running = threads(threads, number -> {
             try (JMSContext context = factory.createContext()) {
@@ -203,51 +236,51 @@ final class HalfMessages extends Rig {
 
     // ---- half messages
 
-    /** Its transactions end in all ways. */
-    private final class Business implements LocalTransactionListener {
-        @Override
-        public Decision execute(HalfMessage half, Object dice) {
-            int of100 = (Integer) dice;
-            if (of100 < 5) throw new IllegalStateException("before the transaction");
-            Boolean before = business.putIfAbsent(half.id(), of100 < 80);
-            boolean isCommitted = before == null ? of100 < 80 : before;
-            if (of100 < 10) return Decision.UNKNOWN; // the answer to the commit was lost
-            return isCommitted ? Decision.COMMIT : Decision.ROLLBACK;
-        }
-
-        @Override
-        public Decision check(HalfMessage half) {
-            Boolean before = business.putIfAbsent(half.id(), false);
-            return before != null && before ? Decision.COMMIT : Decision.ROLLBACK;
-        }
-    }
-
     private void send(int number) {
         Random dice = new Random(seed + number);
         while (sent.get() < messages) {
             try (JMSContext context = factory.createContext()) {
-                TransactionalProducer producer = LarchExtensions.of(context).transactional("rig", new Business());
-                while (sent.getAndIncrement() < messages) {
-                    Queue queue = context.createQueue("half." + dice.nextInt(QUEUES));
-                    Message message = context.createTextMessage("x".repeat(dice.nextInt(500)));
-                    if (dice.nextInt(200) == 0) {
-                        producer.prepare(List.of(new Outgoing(queue, message)));
-                        break; // a sender that dies before its transaction
-                    }
-                    compare(message, producer.send(queue, message, dice.nextInt(100)));
+                TransactionalProducer producer = LarchExtensions.of(context).transactional(GROUP, transactions);
+                while (sent.get() < messages) {
+                    if (dice.nextInt(200) == 0) sendAndDie(dice);
+                    else sendOne(context, producer, dice, mishap(dice));
                 }
-            } catch (JMSRuntimeException | JMSException e) {
+            } catch (JMSRuntimeException | JMSException | IOException e) {
                 // the outcome is not known to the sender; the broker asks
             }
         }
     }
 
-    private void compare(Message message, Outcome told) throws JMSException {
-        Boolean isCommitted = business.get(message.getJMSMessageID());
-        boolean isDecided = told.state() == Outcome.State.COMMITTED || told.state() == Outcome.State.ROLLED_BACK;
-        if (isDecided && isCommitted != null && told.isCommitted() != isCommitted) {
-            wrong.add(message.getJMSMessageID() + " is " + told + ", and in the table committed=" + isCommitted);
+    private static Mishap mishap(Random dice) {
+        if (dice.nextInt(1000) == 0) return () -> Thread.sleep(2 * EXECUTE_TIMEOUT_MILLIS);
+        return dice.nextInt(10) == 0 ? HalfMessages::breakOff : () -> {};
+    }
+
+    private static void breakOff() {
+        throw new IllegalStateException("The rig breaks this local transaction off.");
+    }
+
+    /** Sends over a connection that is cut in the local transaction, so that the broker must ask another one. */
+    private void sendAndDie(Random dice) throws IOException, JMSException {
+        try (Relay relay = new Relay(port);
+                JMSContext context = Jndi.connectionFactory(jndiFactory, relay.url(), "ConnectionFactory")
+                        .createContext()) {
+            sendOne(context, LarchExtensions.of(context).transactional(GROUP, transactions), dice, () -> {
+                relay.close();
+                deaths.incrementAndGet();
+                breakOff();
+            });
         }
+    }
+
+    private void sendOne(JMSContext context, TransactionalProducer producer, Random dice, Mishap mishap)
+            throws JMSException {
+        Queue queue = context.createQueue("half." + dice.nextInt(QUEUES));
+        Message message = context.createTextMessage("x".repeat(dice.nextInt(500)));
+        Moment moment = Moment.values()[dice.nextInt(Moment.values().length)];
+        sent.incrementAndGet();
+        Outcome outcome = producer.send(queue, message, new Plan(dice.nextInt(5) > 0, moment, mishap));
+        if (outcome.state() != Outcome.State.UNDECIDED) told.put(message.getJMSMessageID(), outcome.isCommitted());
     }
 
     private void consume(int number) {
@@ -267,13 +300,9 @@ final class HalfMessages extends Rig {
 
     // ---- the verdict
 
-    private long committed() {
-        return business.values().stream().filter(each -> each).count();
-    }
-
-    private void awaitDecisions() throws InterruptedException {
+    private void awaitDelivery(Set<String> orders) throws InterruptedException {
         long start = System.nanoTime();
-        while (delivered.size() < committed()) {
+        while (!delivered.containsAll(orders)) {
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) return;
             Thread.sleep(100);
         }
@@ -281,15 +310,17 @@ final class HalfMessages extends Rig {
         Thread.sleep(quiet.toMillis()); // what comes now should not
     }
 
-    private void judge() {
-        business.forEach((id, isCommitted) -> {
-            if (isCommitted != delivered.contains(id)) {
-                wrong.add(id + " is committed=" + isCommitted + " in the table, and delivered=" + !isCommitted);
-            }
+    private void judge(Set<String> orders) {
+        for (String id : orders) if (!delivered.contains(id)) wrong.add(id + " is in the table and was not delivered");
+        for (String id : delivered) if (!orders.contains(id)) wrong.add(id + " was delivered and is not in the table");
+        told.forEach((id, isCommitted) -> {
+            if (isCommitted != orders.contains(id))
+                wrong.add("the sender of " + id + " was wrongly told committed=" + isCommitted);
         });
-        for (String id : delivered)
-            if (!business.containsKey(id)) wrong.add(id + " was delivered and is not in the table");
+        say(
+                "%,d senders died; %,d checks, of which %,d came before their transaction",
+                deaths.get(), transactions.checks(), transactions.overtaken());
         for (String each : wrong.subList(0, Math.min(20, wrong.size()))) failed("%s", each);
-        say("%,d rows compared, %,d delivered, %d wrong", business.size(), delivered.size(), wrong.size());
+        say("%,d rows compared, %,d delivered, %d wrong", orders.size(), delivered.size(), wrong.size());
     }
 }

@@ -7,6 +7,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.HdrHistogram.Histogram;
 import org.larchmq.bench.hostile.Pings;
@@ -22,6 +25,7 @@ import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.Schedule;
 import org.larchmq.jms.extension.Schedule.Answer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -43,6 +47,10 @@ final class ScheduledMessages extends Rig {
 
     /** The time that a burst may take. */
     private static final long BURST_MILLIS = 3_000;
+
+    private static final int JUMP_SECONDS = 5;
+    /** The time that libfaketime and the broker's timer may take to notice a jump. */
+    private static final long JUMP_NOTICED_MILLIS = 3_000;
 
     private static final int BODY_BYTES = 128;
     private static final String NEXT_YEAR = "next-year";
@@ -79,6 +87,14 @@ final class ScheduledMessages extends Rig {
     @Option(names = "--late", defaultValue = "20", description = "ms that 99 of 100 messages of the stream may be late")
     private long latestMillis;
 
+    @Option(
+            names = "--clock-jumps",
+            description = "one more stream, while the broker's clock is set back and forth; needs libfaketime")
+    private boolean clockJumps;
+
+    @Mixin
+    private Goals goals;
+
     private String url;
     private BrokerProcess broker;
     /** Ids of messages that wait, {@link #cancels} of them at most. */
@@ -86,6 +102,8 @@ final class ScheduledMessages extends Rig {
 
     @Override
     void run() throws Exception {
+        Path clockFile = work.resolve("clock");
+        Map<String, String> fakeTime = clockJumps ? WallClock.environment(clockFile) : Map.of();
         int most = waiting + perSecond * seconds + burst + racing;
         BrokerProcess.Spec spec = broker(work.resolve("data"), "schedule.max=" + most);
         url = spec.url();
@@ -93,7 +111,7 @@ final class ScheduledMessages extends Rig {
         schedule();
         broker.kill();
         broker = startBroker(spec);
-        say("ready %.1f s after kill -9, with %,d messages that wait", broker.secondsToReady(), waiting);
+        goals.judge(this, Goals.readyAfterKill(broker));
         cancelSome();
 
         if (seconds > 0) {
@@ -102,9 +120,10 @@ final class ScheduledMessages extends Rig {
             stream("stream", perSecond * seconds, evenly);
         }
         if (burst > 0) stream(BURST, burst, i -> 0);
+        judgeMemory("after the restart");
         if (racing > 0) race(spec);
-        say("peak memory after the restart: %,d MiB", broker.peakResidentBytes() >> 20);
         checkAndStop(broker);
+        if (clockJumps) jumpClock(fakeTime, clockFile);
     }
 
     // ---- what waits
@@ -124,16 +143,28 @@ final class ScheduledMessages extends Rig {
         Arrays.sort(plain);
         Arrays.sort(scheduled);
         double ratio = scheduled[ROUNDS / 2] / plain[ROUNDS / 2];
-        say("%,.0f plain sends/s, %,.0f scheduled/s: %.2f", plain[ROUNDS / 2], scheduled[ROUNDS / 2], ratio);
-        say("peak memory of the broker: %,d MiB", broker.peakResidentBytes() >> 20);
+        goal(
+                ratio >= 0.9,
+                "%,.0f plain sends/s, %,.0f scheduled/s: %.2f (at least 0.9)",
+                plain[ROUNDS / 2],
+                scheduled[ROUNDS / 2],
+                ratio);
+        judgeMemory("while they were sent");
     }
 
     /** A ping needs no message and no log: it tells how long the broker's loop was busy with something else. */
     private void tellWaits(String when, Pings pings) {
-        Histogram waits = pings.takeLatencies();
-        say(
-                "%s the broker's loop kept a client waiting for %.1f ms (99.9 %%), %.1f ms (longest) %s",
-                when, waits.getValueAtPercentile(99.9) / 1e3, waits.getMaxValue() / 1e3, pings.trouble());
+        goals.judge(this, Goals.shortPauses(when, pings.takeLatencies()));
+        if (!pings.trouble().isEmpty()) failed("%s", pings.trouble());
+    }
+
+    private void judgeMemory(String when) throws IOException {
+        double gibibytes = broker.peakResidentBytes() / (double) (1 << 30);
+        goal(gibibytes <= 1.2, "%s the broker had up to %.2f GiB resident (at most 1.2)", when, gibibytes);
+    }
+
+    private void goal(boolean isMet, String format, Object... values) {
+        goals.judge(this, Goals.Goal.of(isMet, format, values));
     }
 
     /** Half of them at once after the start, and the others, which are still in the index by then. */
@@ -157,7 +188,7 @@ final class ScheduledMessages extends Rig {
         double perSecond = ids.size() / ((System.nanoTime() - start) / 1e9);
         long cancelled =
                 answers.values().stream().filter(Answer.CANCELLED::equals).count();
-        say("%s: %,.0f cancels/s", when, perSecond);
+        goal(perSecond >= 20_000, "%s: %,.0f cancels/s (at least 20,000)", when, perSecond);
         if (cancelled < ids.size()) failed("%s: %,d of %,d were cancelled", when, cancelled, ids.size());
     }
 
@@ -221,7 +252,7 @@ final class ScheduledMessages extends Rig {
             throw new RigException(
                     "sending %,d messages took more than %,d ms; use fewer".formatted(messages, LEAD_MILLIS));
         }
-        var received = new Received(messages);
+        var received = new Received(messages, System::currentTimeMillis);
         try (Connection connection = connect();
                 Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
             session.createConsumer(session.createQueue(name)).setMessageListener(received::add);
@@ -236,6 +267,38 @@ final class ScheduledMessages extends Rig {
         figures.afterDrain(before, Map.of("queue:" + name, (long) received.count));
     }
 
+    /** Receives a stream from a broker of its own, whose clock first falls behind and then runs ahead. */
+    private void jumpClock(Map<String, String> fakeTime, Path clockFile) throws Exception {
+        broker = startBroker(broker(work.resolve("jumping"), fakeTime));
+        String name = "clock-jumps";
+        long jumpMillis = JUMP_SECONDS * 1000L;
+        int messages = perSecond * 4 * JUMP_SECONDS;
+        long firstDue = System.currentTimeMillis() + LEAD_MILLIS;
+        send(messages, name, i -> firstDue + i * 1000 / perSecond - System.currentTimeMillis());
+        AtomicLong aheadMillis = new AtomicLong(); // an upper bound, since a jump reaches the broker late
+        var received = new Received(messages, () -> System.currentTimeMillis() + aheadMillis.get());
+        try (Connection connection = connect()) {
+            Session session = connection.createSession();
+            session.createConsumer(session.createQueue(name)).setMessageListener(received::add);
+            connection.start();
+            TimeUnit.MILLISECONDS.sleep(firstDue + 1_000 - System.currentTimeMillis());
+            WallClock.set(clockFile, -JUMP_SECONDS);
+            Thread.sleep(JUMP_NOTICED_MILLIS);
+            aheadMillis.set(-jumpMillis);
+            Thread.sleep(jumpMillis);
+            aheadMillis.set(jumpMillis);
+            WallClock.set(clockFile, JUMP_SECONDS);
+            long lastDue = firstDue + 3 * jumpMillis; // by the rig's clock
+            if (!received.all.await(
+                    lastDue + JUMP_NOTICED_MILLIS - System.currentTimeMillis(), TimeUnit.MILLISECONDS)) {
+                throw new RigException("%,d of %,d messages came by the clock that was set forward"
+                        .formatted(received.count, messages));
+            }
+        }
+        received.report(name);
+        checkAndStop(broker);
+    }
+
     /** Compares the blocking sends of another client before and during a burst. */
     private void sendBeside(long dueMillis) throws JMSException {
         try (Connection sending = connect();
@@ -248,7 +311,11 @@ final class ScheduledMessages extends Rig {
             sendUntil(dueMillis - BURST_MILLIS, producer, message);
             long before = sendUntil(dueMillis, producer, message);
             long during = sendUntil(dueMillis + BURST_MILLIS, producer, message);
-            say("blocking sends of another client: p99 %,d µs before the burst, %,d µs in its 3 s", before, during);
+            goal(
+                    during <= 2 * before,
+                    "blocking sends of another client: p99 %,d µs before the burst, %,d µs in its 3 s (at most twice)",
+                    before,
+                    during);
         }
     }
 
@@ -265,6 +332,7 @@ final class ScheduledMessages extends Rig {
 
     /** What one consumer has seen, by the clock that the broker has, too. */
     private final class Received {
+        private final LongSupplier clockMillis;
         private final long[] lateMillis;
         private final CountDownLatch all = new CountDownLatch(1);
         private volatile int count;
@@ -273,7 +341,8 @@ final class ScheduledMessages extends Rig {
         private int early;
         private int disordered;
 
-        Received(int messages) {
+        Received(int messages, LongSupplier clockMillis) {
+            this.clockMillis = clockMillis;
             lateMillis = new long[messages];
         }
 
@@ -281,7 +350,7 @@ final class ScheduledMessages extends Rig {
             try {
                 long due = message.getJMSDeliveryTime();
                 int number = message.getIntProperty("number");
-                long late = System.currentTimeMillis() - due;
+                long late = clockMillis.getAsLong() - due;
                 if (late < 0) early++;
                 if (due < lastDue || due == lastDue && number < lastNumber) disordered++;
                 lastDue = due;
@@ -313,8 +382,16 @@ final class ScheduledMessages extends Rig {
                     name, count, lateMillis[count / 2], p99, lateMillis[count - 1], early, disordered);
             if (early > 0) failed("%s: %d messages came early", name, early);
             if (disordered > 0) failed("%s: %d messages came out of order", name, disordered);
-            if (name.equals("stream") && p99 > latestMillis)
-                failed("1 %% of the stream was more than %d ms late", latestMillis);
+            if (name.equals("stream")) {
+                goal(
+                        lateMillis[count / 2] <= 5,
+                        "half of the stream was %d ms late (at most 5)",
+                        lateMillis[count / 2]);
+                goal(p99 <= latestMillis, "99 %% of the stream were %d ms late (at most %d)", p99, latestMillis);
+            } else if (name.equals(BURST)) {
+                long last = lateMillis[count - 1];
+                goal(last <= BURST_MILLIS, "the burst took %,d ms (at most %,d)", last, BURST_MILLIS);
+            }
         }
     }
 }

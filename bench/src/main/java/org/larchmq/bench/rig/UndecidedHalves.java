@@ -79,18 +79,27 @@ final class UndecidedHalves {
         }
     }
 
-    /** Bytes of the log when others have sent and consumed so much that it can be as small as is promised. */
-    long logBytesAfterTraffic(Path data, long mostBytes) throws IOException, InterruptedException {
+    /** Sizes of the log. */
+    record LogBytes(long peak, long afterwards) {}
+
+    /** Has others send and consume four times a limit, and then waits a while for the log to be within that limit. */
+    LogBytes logBytesWithTraffic(Path data, long limitBytes) throws IOException, InterruptedException {
+        Path log = data.resolve("commitlog");
         Churn churn = new Churn(factory, CHURN_BODY_BYTES, CHURN_BYTES_PER_SECOND);
         churn.start();
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-        long bytes;
-        do {
+        long peak = 0;
+        while (churn.sentBytes() < 4 * limitBytes && System.nanoTime() < until) {
             Thread.sleep(500);
-            bytes = Space.bytesOf(data.resolve("commitlog"));
-        } while ((bytes > mostBytes || churn.sentBytes() < 2 * mostBytes) && System.nanoTime() < until);
+            peak = Math.max(peak, Space.bytesOf(log));
+        }
         churn.stop();
-        return bytes;
+        if (churn.sentBytes() < limitBytes)
+            throw new RigException("too little was sent to tell whether the log follows");
+        until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+        long bytes;
+        while ((bytes = Space.bytesOf(log)) > limitBytes && System.nanoTime() < until) Thread.sleep(500);
+        return new LogBytes(peak, bytes);
     }
 
     private static final class NeverAsked implements LocalTransactionListener {
