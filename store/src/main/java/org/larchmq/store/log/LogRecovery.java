@@ -192,7 +192,7 @@ final class LogRecovery {
      * Passes over segments that do not begin with a head: a deletion that was cut short left them, and nothing needs
      * them.
      */
-    private static long firstBase(Segment[] segments) {
+    static long firstBase(Segment[] segments) {
         for (Segment segment : segments) if (segment.mayBeFirst()) return segment.baseOffset();
         return segments[0].baseOffset();
     }

@@ -42,10 +42,10 @@ public final class ReplicaLog {
 
     // ---- places
 
-    /** Where the first segment begins that is left. */
+    /** Where the first segment with a head begins, so that another replica can begin there. */
     public long startOffset() {
         Segment[] segments = files.all();
-        return segments.length == 0 ? endOffset() : segments[0].baseOffset();
+        return segments.length == 0 ? endOffset() : LogRecovery.firstBase(segments);
     }
 
     /** Where the last entry ends. */

@@ -168,6 +168,26 @@ class LargeHeadTest {
         assertThat(lastMessage()).isEqualTo(messages - 1);
     }
 
+    /** A new replica begins at this offset, and applies all that follows to an empty state. */
+    @Test
+    void replicasBeginWithAHeadAfterAnInterruptedDeletion() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        CommitLog log = open(disk, head(12));
+        LogFixture.appendFlushed(log, 0, 200);
+        log.replica().keepProof(log.endOffset());
+        SimulatedDisk restarted = disk.afterProcessDeath();
+        restarted.delete("commitlog/" + Segment.fileName(0));
+
+        CommitLog again = open(restarted, head(12));
+        ReplicaLog leader = again.replica();
+        visited.clear();
+        EntryVisitor follower = (offset, size, type, epoch, millis, payload) -> visited.add(payload.getLong());
+        long end = leader.endOffset();
+        for (long at = leader.startOffset(); at < end; ) at = leader.visit(at, end, 4096, follower);
+
+        checkHead(again, 12, "start " + leader.startOffset());
+    }
+
     private static SegmentHead failingHalfWay(boolean[] fail) {
         return log -> {
             head(2).write(log);
