@@ -3,6 +3,8 @@ package org.larchmq.store.log;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps deleted segments open and gives their space back in slices. Closing a deleted file frees all its blocks at once, and on
@@ -11,8 +13,10 @@ import org.larchmq.store.io.StoreException;
  */
 public final class DeletedSegments {
     static final int SLICE_BYTES = 4 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedSegments.class);
 
     private final Queue<Segment> open = new ConcurrentLinkedQueue<>();
+    private boolean hasWarned; // guarded by this
 
     DeletedSegments() {}
 
@@ -34,7 +38,8 @@ public final class DeletedSegments {
         try {
             if (oldest.shorten(SLICE_BYTES) == 0) freeFile();
         } catch (StoreException e) {
-            freeFile(); // some file systems need room to shorten a file
+            report(e);
+            freeFile();
         }
     }
 
@@ -44,8 +49,21 @@ public final class DeletedSegments {
         try {
             if (oldest != null) oldest.close();
         } catch (StoreException e) {
-            // nothing in the file is needed, and its descriptor is released all the same
+            report(e); // nothing in the file is needed, and its descriptor is released all the same
         }
+    }
+
+    /** A full disk is no fault here: some file systems need room to shorten a file. */
+    private void report(StoreException failure) {
+        if (hasWarned || failure.error().isPassing()) {
+            LOG.debug("A deleted segment could not be shortened or closed", failure);
+            return;
+        }
+        hasWarned = true;
+        LOG.warn(
+                "LMQ129 A deleted segment could not be shortened or closed. Nothing is lost, and further cases are not"
+                        + " reported: {}",
+                failure.finding());
     }
 
     void freeAll() {
