@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.larchmq.message.DestinationKind;
 
 /** What a subscription's name means (specification 8.3). */
@@ -47,9 +48,11 @@ class SubscriptionsTest {
         assertThat(subscriptions.find(3)).isSameAs(successor);
     }
 
+    /** With keys that have no order, this takes billions of comparisons. */
     @Test
-    void namesWithOneHashAreAllFound() {
-        int count = 1 << 12;
+    @Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void namesWithOneHashAreFoundWithoutComparingThemAll() {
+        int count = 1 << 16;
         for (int id = count; id < 2 * count; id++) add(id, "", colliding(id), true);
 
         for (int id = count; id < 2 * count; id++)
