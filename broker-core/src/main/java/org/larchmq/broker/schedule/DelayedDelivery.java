@@ -1,12 +1,11 @@
 package org.larchmq.broker.schedule;
 
-import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
-import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.loop.Alarm;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.StoreException;
@@ -23,16 +22,14 @@ public final class DelayedDelivery {
     private final ShardState state;
     private final Journal journal;
     private final Clock clock;
-    private final ShardLoop loop;
+    private final Alarm alarm;
     private final CommitCycle cycle;
-    private boolean timerRuns;
-    private long timerEndsNanos;
 
     public DelayedDelivery(Foundation shard) {
         this.state = shard.state();
         this.journal = shard.journal();
         this.clock = shard.clock();
-        this.loop = shard.loop();
+        this.alarm = new Alarm(shard.loop(), clock::nanoTime, 0, this::look);
         this.cycle = shard.cycle();
     }
 
@@ -41,21 +38,11 @@ public final class DelayedDelivery {
         if (state.schedule().isIdle()) return;
         long due = state.schedule().nextDueMillis();
         long now = clock.currentTimeMillis();
-        wakeIn(due <= now ? 0 : Math.min(LONGEST_WAIT_MILLIS, due - now)); // a client's time may overflow a difference
+        // a client's time may overflow a difference
+        alarm.ringWithin(due <= now ? 0 : Math.min(LONGEST_WAIT_MILLIS, due - now));
     }
 
-    private void wakeIn(long millis) {
-        long nowNanos = clock.nanoTime();
-        long endsNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(millis);
-        if (timerRuns && timerEndsNanos - endsNanos <= 0) return;
-        timerRuns = true;
-        timerEndsNanos = endsNanos;
-        if (millis == 0) loop.execute(() -> look(endsNanos));
-        else loop.executeLater(() -> look(endsNanos), millis);
-    }
-
-    private void look(long timer) {
-        if (timer == timerEndsNanos) timerRuns = false;
+    private void look() {
         if (cycle.isEnding()) return;
         try {
             DueMessages due = state.schedule().due(clock.currentTimeMillis(), MOST_PER_ENTRY);
@@ -63,10 +50,10 @@ public final class DelayedDelivery {
                 journal.append(new DelayDue(due));
                 cycle.schedule();
             }
-            if (state.schedule().tidy()) wakeIn(0);
+            if (state.schedule().tidy()) alarm.ringWithin(0);
             else start();
         } catch (StoreException e) {
-            if (e.error().isPassing()) wakeIn(LONGEST_WAIT_MILLIS); // nothing has changed; space may come
+            if (e.error().isPassing()) alarm.ringWithin(LONGEST_WAIT_MILLIS); // nothing has changed; space may come
             else cycle.fail(e);
         } catch (RuntimeException e) {
             cycle.fail(e);

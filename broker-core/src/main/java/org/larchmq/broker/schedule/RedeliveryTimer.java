@@ -3,7 +3,7 @@ package org.larchmq.broker.schedule;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
-import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.loop.Alarm;
 
 /** Wakes the delivery when messages have waited out their redelivery delay. Shard thread only. */
 public final class RedeliveryTimer {
@@ -12,34 +12,22 @@ public final class RedeliveryTimer {
 
     private final Dispatcher dispatcher;
     private final CommitCycle cycle;
-    private final ShardLoop loop;
-    private long endsAtMillis = Long.MAX_VALUE;
+    private final Alarm alarm;
 
     public RedeliveryTimer(Foundation shard, Dispatcher dispatcher) {
         this.dispatcher = dispatcher;
         this.cycle = shard.cycle();
-        this.loop = shard.loop();
-        dispatcher.onDelayed(() -> loop.execute(() -> {
-            start();
-            cycle.schedule();
-        }));
+        this.alarm = new Alarm(shard.loop(), shard.clock()::nanoTime, 1, this::release);
+        dispatcher.onDelayed(() -> shard.loop().execute(this::release));
     }
 
-    private void start() {
+    private void release() {
         if (cycle.isDown()) return;
         long next = dispatcher.releaseDelayed();
-        if (next >= endsAtMillis) return;
-        long now = dispatcher.monotonicMillis();
-        long due = Math.min(next, now + LONGEST_WAIT_MILLIS);
-        endsAtMillis = due;
-        loop.executeLater(
-                () -> {
-                    if (due != endsAtMillis) return; // an earlier one has taken its place, and has started it again
-                    endsAtMillis = Long.MAX_VALUE;
-                    if (cycle.isDown()) return;
-                    start();
-                    cycle.schedule();
-                },
-                Math.max(1, due - now));
+        if (next != Long.MAX_VALUE) {
+            long now = dispatcher.monotonicMillis();
+            alarm.ringWithin(Math.max(1, Math.min(next, now + LONGEST_WAIT_MILLIS) - now));
+        }
+        cycle.schedule();
     }
 }
