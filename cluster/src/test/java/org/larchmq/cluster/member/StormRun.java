@@ -169,6 +169,9 @@ final class StormRun {
             client.disconnect();
         } catch (LeaderOfClients.Lost e) {
             return false;
+        } catch (RuntimeException e) {
+            if (!serving.member.diesIfPowerIsLost()) throw e;
+            return false;
         }
         return isConfirmed[0];
     }
