@@ -1,9 +1,8 @@
 package org.larchmq.broker.state;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,10 +23,13 @@ final class Producers {
     static final int LIMIT = 10_000;
 
     private Producer[] slots = new Producer[64];
+    /** In the order of arrival, which follows from the log; the order of the slots differs in each process. */
+    private final List<Producer> known = new ArrayList<>();
+
+    private final IdHash hash = new IdHash();
     private final int limit;
     private final boolean followsLog;
     private long uses;
-    private int count;
     private long forgottenBefore;
     private Producer last = new Producer(0);
 
@@ -46,7 +48,7 @@ final class Producers {
     }
 
     int size() {
-        return count;
+        return known.size();
     }
 
     /** Null when there is none of this id. */
@@ -63,7 +65,7 @@ final class Producers {
     Producer heard(long id, long physicalOffset) {
         Producer producer = find(id);
         if (producer == null) {
-            if (count >= limit) makeRoom();
+            if (size() >= limit) makeRoom();
             producer = new Producer(id);
             if (forgottenBefore > 0) producer.mayHaveBeenForgotten();
             add(producer);
@@ -79,7 +81,7 @@ final class Producers {
 
     /** Returns the producers in the users' shares that must be heard of again before an id is, the oldest first. */
     List<Producer> endangeredBy(long id) {
-        if (count < limit || find(id) != null || lastOffsetsWithoutWork().length > limit / 10) return List.of();
+        if (size() < limit || find(id) != null || lastOffsetsWithoutWork().length > limit / 10) return List.of();
         Set<Producer> shares = shares();
         long end = endOfOldestQuarter(shares);
         return shares.stream()
@@ -105,7 +107,8 @@ final class Producers {
     }
 
     private void add(Producer producer) {
-        if (++count > slots.length / 2) rebuild(slots.length * 2, each -> true);
+        if (size() >= slots.length / 2) rebuild(slots.length * 2, each -> true);
+        known.add(producer);
         put(producer);
     }
 
@@ -127,13 +130,11 @@ final class Producers {
             forgottenBefore = Math.max(forgottenBefore, endOfOldestQuarter(spared));
             rebuild(slots.length, producer -> producer.lastOffset() >= forgottenBefore || spared.contains(producer));
         }
-        count = 0;
-        for (Producer producer : slots) if (producer != null) count++;
         last = new Producer(0);
     }
 
     private long endOfOldestQuarter(Set<Producer> spared) {
-        return lastOffsetsOf(producer -> !spared.contains(producer))[(count - 1) / 4] + 1;
+        return lastOffsetsOf(producer -> !spared.contains(producer))[(size() - 1) / 4] + 1;
     }
 
     private long[] lastOffsetsWithoutWork() {
@@ -141,7 +142,7 @@ final class Producers {
     }
 
     private Stream<Producer> all() {
-        return Arrays.stream(slots).filter(Objects::nonNull);
+        return known.stream();
     }
 
     /** In ascending order. */
@@ -150,25 +151,24 @@ final class Producers {
     }
 
     private void rebuild(int size, Predicate<Producer> isKept) {
-        Producer[] old = slots;
+        known.removeIf(isKept.negate());
         slots = new Producer[size];
-        for (Producer producer : old) if (producer != null && isKept.test(producer)) put(producer);
+        for (Producer producer : known) put(producer);
     }
 
-    private static int spread(long id) {
-        long mixed = id * 0x9E3779B97F4A7C15L;
-        return (int) (mixed >>> 32);
+    private int spread(long id) {
+        return hash.of(id, 0);
     }
 
     void encode(ByteWriter out) {
-        out.putLong(forgottenBefore).putInt(count);
-        for (Producer producer : slots) if (producer != null) producer.encode(out);
+        out.putLong(forgottenBefore).putInt(size());
+        for (Producer producer : known) producer.encode(out);
     }
 
     /** Replaces all that it knows. */
     void decode(ByteReader in) {
         slots = new Producer[64];
-        count = 0;
+        known.clear();
         last = new Producer(0);
         forgottenBefore = in.getLong();
         int producers = in.getCount(42);

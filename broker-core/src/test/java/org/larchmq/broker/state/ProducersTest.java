@@ -1,7 +1,10 @@
 package org.larchmq.broker.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -105,5 +108,36 @@ class ProducersTest {
         }
         assertThat(restored.remembers(0, 3, 0)).isEqualTo(Remembered.STORED);
         assertThat(restored.remembers(42, 3, 0)).isEqualTo(Remembered.NOT_STORED);
+    }
+
+    /** The ids all fall into one slot of a table that multiplies by the golden ratio, which then takes minutes. */
+    @Test
+    void idsChosenToCollideDoNotSlowTheTable() {
+        long inverse = 0xF1DE83E19937733DL;
+        assertThat(inverse * 0x9E3779B97F4A7C15L).isOne();
+        Producers producers = new Producers(200_000);
+        assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
+            for (int i = 1; i <= 200_000 && !Thread.interrupted(); i++) producers.heard(i * inverse, i);
+        });
+        assertThat(producers.size()).isEqualTo(200_000);
+    }
+
+    @Test
+    void aRestoredMemoryWritesTheSameBytesAsOneThatRanOn() {
+        long[] ids = new Random(3).longs(500).toArray();
+        Producers running = new Producers(100);
+        Producers restored = new Producers(100);
+        for (int i = 0; i < ids.length; i++) {
+            running.heard(ids[i], i + 1).stored(1);
+            restored.heard(ids[i], i + 1).stored(1);
+            if (i % 70 == 0) restored.decode(new ByteReader(encoded(restored)));
+            assertThat(encoded(restored)).isEqualTo(encoded(running));
+        }
+    }
+
+    private static ByteBuffer encoded(Producers producers) {
+        ByteWriter out = new ByteWriter(64);
+        producers.encode(out);
+        return out.toByteBuffer();
     }
 }

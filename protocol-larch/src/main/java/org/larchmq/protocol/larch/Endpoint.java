@@ -112,7 +112,18 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /** Which client reconnects: one of another user, or with another secret, is another. */
-    private record Reconnecting(ClientIdentity client, long connectionId) {}
+    record Reconnecting(String owner, long connectionId) implements Comparable<Reconnecting> {
+        Reconnecting(ClientIdentity client, long connectionId) {
+            this(client.owner(), connectionId);
+        }
+
+        /** Keeps a hash map fast when a client chooses ids that collide. */
+        @Override
+        public int compareTo(Reconnecting other) {
+            int byOwner = owner.compareTo(other.owner);
+            return byOwner != 0 ? byOwner : Long.compare(connectionId, other.connectionId);
+        }
+    }
 
     /** The first port that clients connect to. */
     public int port() {
