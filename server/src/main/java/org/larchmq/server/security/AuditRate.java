@@ -31,9 +31,15 @@ final class AuditRate {
         return ROUTINE.contains(event.action());
     }
 
+    /** True also for a job that has failed half way, and for a call without an answer: refusals must not crowd them out. */
+    static boolean mayHaveTakenEffect(AuditEvent event) {
+        if (event.result() != AuditEvent.Result.FAILED) return event.result() == AuditEvent.Result.OK;
+        return event.count() > 0 || "no-answer".equals(event.detail());
+    }
+
     /** Counts an event, and returns whether it is to be written. */
     boolean admits(AuditEvent event, long nowMillis) {
-        boolean isRefusal = event.result() != AuditEvent.Result.OK;
+        boolean isRefusal = !mayHaveTakenEffect(event);
         if (!isRefusal && !isRoutine(event)) return true;
         if (nowMillis / WINDOW_MILLIS != window) {
             window = nowMillis / WINDOW_MILLIS;

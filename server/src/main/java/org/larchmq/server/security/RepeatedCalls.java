@@ -37,7 +37,7 @@ final class RepeatedCalls {
 
     /** Returns whether the event was added to a sum, and so needs no line of its own. */
     boolean absorbs(AuditEvent event) {
-        if (event.result() != AuditEvent.Result.OK || !isBounded(event)) return false;
+        if (!AuditRate.mayHaveTakenEffect(event) || !isBounded(event)) return false;
         Share share = ofUser.computeIfAbsent(event.caller().user(), user -> new Share());
         if (share.lines < SINGLE_LINES) {
             share.lines++;

@@ -134,4 +134,24 @@ class AuditFileTest {
         audit.flush();
         assertThat(audit.newest("", 0, 500)).hasSize(41).first().asString().contains("alice", "\"*\"", "\"count\":960");
     }
+
+    @Test
+    void strangersCannotHideAFailedCallThatMayHaveChangedSomething() {
+        for (int i = 0; i < 100; i++)
+            audit.record(AuditEvent.refused(new Caller("", "10.0.0." + i % 5, "tls", false), AuditEvent.LOGIN, "", ""));
+        audit.record(new AuditEvent(ALICE, "destination.purge", "orders", 700, AuditEvent.Result.FAILED, "Job 1"));
+        audit.record(new AuditEvent(ALICE, "user.set", "eve", 0, AuditEvent.Result.FAILED, "no-answer"));
+        audit.record(new AuditEvent(ALICE, "job.cancel", "9", 0, AuditEvent.Result.FAILED, "not-found"));
+        assertThat(audit.newest("alice", 0, 500)).hasSize(2).noneMatch(line -> line.contains("job.cancel"));
+    }
+
+    @Test
+    void failedJobsOfAUserWithoutARoleTakeBoundedLines() {
+        try (AuditFile bounded = new AuditFile(file, 64 << 10, () -> 0, user -> false)) {
+            for (int i = 0; i < 100; i++)
+                bounded.record(new AuditEvent(ALICE, "message.move", "orders", 1, AuditEvent.Result.FAILED, ""));
+            bounded.flush();
+            assertThat(bounded.newest("alice", 0, 500)).hasSize(21);
+        }
+    }
 }
