@@ -9,7 +9,7 @@ public enum UserLimit {
     SESSIONS("sessions"),
     /** Consumers and browsers. */
     CONSUMERS("consumers"),
-    /** Destinations that the user has created and that still exist, temporary ones included. */
+    /** Destinations that the user has created and that still exist, temporary ones and durable subscriptions included. */
     DESTINATIONS("destinations"),
     MESSAGES_PER_SECOND("messagesPerSecond"),
     BYTES_PER_SECOND("bytesPerSecond");

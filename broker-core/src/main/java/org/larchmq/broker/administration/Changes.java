@@ -173,6 +173,12 @@ public final class Changes {
         return done(() -> sessions.find(connection).client().output().close(ErrorCode.ILLEGAL_STATE, why));
     }
 
+    /** Has the sessions of removed users ended, even if their names are taken again before the next review. */
+    public CompletableFuture<Answer> forgetRemovedUsers() {
+        rooms.guard().forgetRemoved();
+        return CompletableFuture.completedFuture(Answer.DONE);
+    }
+
     private CompletableFuture<Answer> done(Runnable change) {
         return errand(errand -> {
             change.run();

@@ -83,7 +83,7 @@ public final class SessionConsumers {
             Destination destination = consumable(Permission.CONSUME, request.source());
             ConsumerRequest.Terms terms = request.terms();
             Subscription named = destination.isTopic() ? checkMayEnd(terms.durable(), terms.name()) : null;
-            consumers.put(id, attached(request, selector, destination));
+            consumers.put(id, attached(request, selector, subscription(request, destination, named)));
             boolean hasReplaced = named != null && named.isDurable() && named.isGone();
             if (hasReplaced) destinations.guard().auditDeletion(named);
             count(1);
@@ -158,11 +158,17 @@ public final class SessionConsumers {
         return destination;
     }
 
-    private Consumer attached(ConsumerRequest request, Selector selector, Destination destination) {
-        boolean isTopic = destination.isTopic();
-        Subscription subscription = isTopic
-                ? room.topology.subscriptions().open(client, destination, request)
-                : destination.onlySubscription();
+    private Subscription subscription(ConsumerRequest request, Destination destination, Subscription named) {
+        if (!destination.isTopic()) return destination.onlySubscription();
+        boolean isDurable = request.terms().durable();
+        if (isDurable && named == null) destinations.guard().checkRoom(UserLimit.DESTINATIONS);
+        Subscription opened = room.topology.subscriptions().open(client, destination, request);
+        if (isDurable && opened != named) destinations.guard().created(opened);
+        return opened;
+    }
+
+    private Consumer attached(ConsumerRequest request, Selector selector, Subscription subscription) {
+        boolean isTopic = subscription.destination().isTopic();
         boolean isAlone = isTopic && subscription.terms().name().isEmpty();
         Handling handling =
                 request.handling() == Handling.UNTRACKED && !isAlone ? Handling.ACKNOWLEDGED : request.handling();

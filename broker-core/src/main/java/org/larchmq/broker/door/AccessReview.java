@@ -52,7 +52,8 @@ public final class AccessReview {
 
     private void review(OpenSession session) {
         Client client = session.client();
-        if (guard.isRemoved(client.user())) client.output().close(ErrorCode.AUTHENTICATION, Guard.whyRemoved(client));
+        if (session.destinations().guard().isUserRemoved())
+            client.output().close(ErrorCode.AUTHENTICATION, Guard.whyRemoved(client));
         else session.consumers().endForbidden();
     }
 }

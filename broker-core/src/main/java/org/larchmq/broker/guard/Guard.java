@@ -54,16 +54,20 @@ public final class Guard {
     /** The account of a known user stays, so that connecting again does not reset the rates. */
     void left(String user, Account account) {
         if (account.used(UserLimit.CONNECTIONS) == 0
-                && access.rules().findUser(user).isEmpty()) accounts.remove(user);
+                && access.rules().findUser(user).isEmpty()) accounts.remove(user, account);
     }
 
-    /** Forgets the accounts of removed users that have no sessions. */
+    /** Forgets the accounts of removed users, so that the next review ends their sessions. */
     public void forgetRemoved() {
-        Map.copyOf(accounts).forEach(this::left);
+        accounts.keySet().removeIf(this::isRemoved);
+    }
+
+    boolean isCurrent(String user, Account account) {
+        return accounts.get(user) == account;
     }
 
     /** Whether a user who has logged in does not exist any more. */
-    public boolean isRemoved(String user) {
+    private boolean isRemoved(String user) {
         if (access == Access.UNRESTRICTED || user.isEmpty() || user.equals(Caller.OWNER)) return false;
         return access.rules().findUser(user).isEmpty();
     }

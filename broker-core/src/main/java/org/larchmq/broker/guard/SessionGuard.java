@@ -58,6 +58,11 @@ public final class SessionGuard {
         room.left(client.user(), account);
     }
 
+    /** Whether the session's user was removed, even if there is a user of that name again. */
+    public boolean isUserRemoved() {
+        return !room.isCurrent(client.user(), account);
+    }
+
     // ---- permissions
 
     public boolean allows(Permission permission, DestinationKind kind, String name) {
@@ -103,7 +108,7 @@ public final class SessionGuard {
     }
 
     private Answer.Refused atLimit(UserLimit limit) {
-        String remedy = limit == UserLimit.DESTINATIONS ? "delete" : "close";
+        String remedy = limit == UserLimit.DESTINATIONS ? "delete or unsubscribe" : "close";
         return overLimit(
                 limit.toString(),
                 client.caller().who() + " is at the limit " + limit + "=" + account.limit(limit) + "; " + remedy
@@ -118,16 +123,27 @@ public final class SessionGuard {
     /** Notes in the log who has created a permanent destination, if that user has a limit. */
     public void created(Destination destination) {
         audit(Permission.CREATE, destination);
+        if (account.limit(UserLimit.DESTINATIONS) > 0) noteCreated(destination.id());
+    }
+
+    /** Counts a new durable subscription as a destination: it holds messages like a queue, and outlives its consumers. */
+    public void created(Subscription durable) {
         if (account.limit(UserLimit.DESTINATIONS) == 0) return;
-        String id = Integer.toString(destination.id());
+        noteCreated(durable.id());
+        createdDestinations(); // drops the note of a subscription that it has replaced
+    }
+
+    private void noteCreated(int number) {
+        String id = Integer.toString(number);
         shard.journal().append(new SettingEntry.AccessChanged(createdPrefix() + id, id));
     }
 
-    /** Counts the destinations that the user has created, and drops the notes about deleted ones. */
+    /** Counts the destinations and durable subscriptions that the user has created, and drops the notes about deleted ones. */
     private int createdDestinations() {
         Map<String, String> notes = shard.state().settings().access().under(createdPrefix());
         for (String id : List.copyOf(notes.values())) {
             if (shard.state().destination(Integer.parseInt(id)) != null) continue;
+            if (shard.state().durableSubscription(Integer.parseInt(id)) != null) continue;
             shard.journal().append(new SettingEntry.AccessChanged(createdPrefix() + id, ""));
             shard.cycle().schedule();
         }

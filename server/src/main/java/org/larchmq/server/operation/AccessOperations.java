@@ -21,6 +21,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.Ruling;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.administration.Changes;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.json.Json;
@@ -102,8 +103,7 @@ public final class AccessOperations {
                 destroying("user remove", "Remove a user.")
                         .by(ADMIN)
                         .with(USER)
-                        .does(call -> remove(
-                                call, "user '" + call.get(USER) + "'", rules -> rules.withoutUser(call.get(USER)))),
+                        .does(AccessOperations::removeUser),
                 reading("role list", "List roles.")
                         .by(ADMIN)
                         .paged()
@@ -198,6 +198,16 @@ public final class AccessOperations {
         return gives
                 ? change(call, "Granted " + grant + " to role '" + role + "'", rules -> rules.grant(role, grant))
                 : change(call, "Revoked " + grant + " from role '" + role + "'", rules -> rules.revoke(role, grant));
+    }
+
+    private static Outcome removeUser(Call call) {
+        Outcome outcome = remove(call, "user '" + call.get(USER) + "'", rules -> rules.withoutUser(call.get(USER)));
+        try {
+            if (!call.isDryRun()) call.change(Changes::forgetRemovedUsers);
+        } catch (AdminException notServing) {
+            // the removal is stored, and must be reported and audited as done
+        }
+        return outcome;
     }
 
     private static Outcome remove(Call call, String what, UnaryOperator<AccessRules> removal) {

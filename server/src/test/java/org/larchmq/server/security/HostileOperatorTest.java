@@ -3,6 +3,8 @@ package org.larchmq.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.access.User;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
@@ -97,6 +102,21 @@ class HostileOperatorTest {
             broker.call("user remove", "user", "eve");
         } finally {
             for (Socket socket : unfinished) socket.close();
+        }
+    }
+
+    @Test
+    void aConnectionEndsAlthoughItsUserIsAddedAgainAtOnce() throws Exception {
+        var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port());
+        Access access = broker.administration.node().settings().authenticator().access();
+        User before = access.rules().user("eve");
+        for (int i = 0; i < 3; i++) { // the periodic review can fall between the two changes by chance
+            try (JMSContext stolen = factory.createContext("eve", SecuredBroker.PASSWORD)) {
+                JMSConsumer consumer = stolen.createConsumer(stolen.createQueue("empty"));
+                broker.call("user remove", "user", "eve");
+                access.change(rules -> rules.withUser("eve", none -> before)).join();
+                assertThatThrownBy(() -> consumer.receive(10_000)).hasMessageContaining("was removed");
+            }
         }
     }
 }
