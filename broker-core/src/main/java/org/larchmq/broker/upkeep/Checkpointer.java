@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.Checkpoints;
+import org.larchmq.broker.loop.Alarm;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.CheckpointCodec;
@@ -41,14 +42,13 @@ public final class Checkpointer implements Checkpoints {
     private final ShardLoop loop;
     private final Executor checkpointThread;
     private final SegmentDeletion deletion;
+    private final Alarm alarm;
     private final Consumer<RuntimeException> failed;
 
     private final Map<CatalogKey, byte[]> puts = new HashMap<>();
     private final Set<CatalogKey> deletes = new HashSet<>();
     private Pending pending;
     private boolean writing;
-    private boolean timerRunning;
-    private long timerEndsNanos;
     /** Set by the last checkpoint and by a failing disk: what was collected since may not be durable. */
     private boolean hasEnded;
 
@@ -66,11 +66,10 @@ public final class Checkpointer implements Checkpoints {
     private long safeOffset;
 
     private long lastOffset;
-    /** From where on the log was needed at the last checkpoint, and for what cannot be moved. */
+    /** From where on the last durable checkpoint needs the log. One that is under way permits no deletion. */
+    private long durableNeeded;
+
     private long deletedBefore;
-
-    private long lastNeeded;
-
     private long lastImmovable;
     private long lastNanos;
     private long lastLookNanos;
@@ -90,6 +89,7 @@ public final class Checkpointer implements Checkpoints {
         this.loop = loop;
         this.checkpointThread = checkpointThread;
         this.deletion = new SegmentDeletion(store.log(), clock, loop, checkpointThread);
+        this.alarm = new Alarm(loop, clock::nanoTime, WHEN_FULL_MILLIS, this::wake);
         this.failed = failed;
         this.stateOffset = store.log()::endOffset;
         this.lastNanos = clock.nanoTime();
@@ -116,7 +116,7 @@ public final class Checkpointer implements Checkpoints {
         if (pending != null || writing || hasEnded) return;
         long end = stateOffset.getAsLong();
         boolean hasNews = end != lastOffset || failures > 0;
-        boolean keepsUnneeded = deletedBefore < lastNeeded; // for other replicas, or for the next step
+        boolean keepsUnneeded = deletedBefore < durableNeeded; // for other replicas, or for the next step
         boolean mayFree = keepsUnneeded || keepsTooMuch.getAsBoolean();
         if (!hasNews && !mayFree && store.log().acceptsMessages()) return;
         long sinceMillis = (clock.nanoTime() - lastNanos) / 1_000_000;
@@ -129,35 +129,27 @@ public final class Checkpointer implements Checkpoints {
         if (isDue) { // it is looked again after another interval
             soon = false;
             lastNanos = clock.nanoTime();
-            // other replicas may have let go of the log since the last checkpoint
-            if (Math.min(lastNeeded, neededByOthers.getAsLong()) > deletedBefore) deleteUnneeded(lastNeeded);
+            // other replicas may have let go of the log since the last checkpoint, or the disk has refused a deletion
+            if (unneededBefore() > deletedBefore || unneededBefore() >= firstSegmentEnd()) deleteUnneeded();
             boolean isUnpinned = store.state().oldestImmovable() > lastImmovable;
             if (isUnpinned || keepsTooMuch.getAsBoolean() || isRestOld()) lookAtTheRest();
         }
-        startTimer(isDue ? intervalMillis : intervalMillis - sinceMillis);
+        alarm.ringWithin(isDue ? intervalMillis : intervalMillis - sinceMillis);
     }
 
     /** Nothing is written on a full disk, but what kept a segment may be gone: a client that was sending a large message. */
     private boolean freesSegments(long end) {
         long needed = store.state().oldestNeeded(end);
-        return needed > lastNeeded
-                && needed >= store.log().segmentEnd(store.log().startOffset());
+        return needed > durableNeeded && needed >= firstSegmentEnd();
     }
 
-    private void startTimer(long millis) {
-        long endsNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        // a timer of the usual interval must not hold up the short one
-        if (timerRunning && timerEndsNanos - endsNanos < TimeUnit.MILLISECONDS.toNanos(WHEN_FULL_MILLIS)) return;
-        timerEndsNanos = endsNanos;
-        timerRunning = true;
-        loop.executeLater(
-                () -> {
-                    if (timerEndsNanos != endsNanos) return;
-                    timerRunning = false;
-                    checkpointIfDue();
-                    if (wantsFlush()) flushRequest.run();
-                },
-                millis);
+    private long firstSegmentEnd() {
+        return store.log().segmentEnd(store.log().startOffset());
+    }
+
+    private void wake() {
+        checkpointIfDue();
+        if (wantsFlush()) flushRequest.run();
     }
 
     /** While the disk is at its high-water mark only a checkpoint can free space. A long deletion goes on at the same pace. */
@@ -174,6 +166,11 @@ public final class Checkpointer implements Checkpoints {
     /** Where the log ends that the state has; the end of the log unless somebody says otherwise. */
     public void stateIsOf(LongSupplier logOffset) {
         stateOffset = logOffset;
+    }
+
+    /** Says that the store has no checkpoint, so that all of its log is news. */
+    void startWithoutCheckpoint() {
+        lastOffset = 0;
     }
 
     /** From where on other replicas need the log, so that it is kept for them. */
@@ -219,8 +216,7 @@ public final class Checkpointer implements Checkpoints {
         lastOffset = end;
         lastNanos = clock.nanoTime();
         CatalogUpdate update = new CatalogUpdate(end, Map.copyOf(puts), Set.copyOf(deletes));
-        lastNeeded = Math.min(end, store.state().oldestNeeded(end));
-        return new Pending(update, lastNeeded);
+        return new Pending(update, Math.min(end, store.state().oldestNeeded(end)));
     }
 
     @Override
@@ -271,7 +267,8 @@ public final class Checkpointer implements Checkpoints {
             puts.clear();
             deletes.clear();
             store.queues().checkpointDurable();
-            deleteUnneeded(checkpoint.oldestNeeded);
+            durableNeeded = checkpoint.oldestNeeded;
+            deleteUnneeded();
             lookAtTheRest();
             checkpointIfDue(); // on a full disk the next one may be due without anything new
         } catch (RuntimeException e) {
@@ -279,8 +276,12 @@ public final class Checkpointer implements Checkpoints {
         }
     }
 
-    private void deleteUnneeded(long oldestNeeded) {
-        long unneededBefore = Math.min(oldestNeeded, neededByOthers.getAsLong());
+    private long unneededBefore() {
+        return Math.min(durableNeeded, neededByOthers.getAsLong());
+    }
+
+    private void deleteUnneeded() {
+        long unneededBefore = unneededBefore();
         deletedBefore = deletion.stepTowards(unneededBefore);
         hasMoreToDelete = deletedBefore < unneededBefore;
     }
@@ -330,8 +331,8 @@ public final class Checkpointer implements Checkpoints {
         try {
             write(checkpoint);
             store.queues().checkpointDurable();
-            deletedBefore = Math.min(checkpoint.oldestNeeded, neededByOthers.getAsLong());
-            store.log().deleteSegmentsBefore(deletedBefore);
+            durableNeeded = checkpoint.oldestNeeded;
+            store.log().deleteSegmentsBefore(unneededBefore());
         } catch (StoreException e) {
             LOG.warn(
                     "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",

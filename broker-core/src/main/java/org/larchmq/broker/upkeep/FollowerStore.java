@@ -105,6 +105,7 @@ public final class FollowerStore {
         Checkpointer checkpointer = new Checkpointer(settings, store, clock, loop, checkpointThread, failed);
         // the state of one that takes over has its new epoch, which may still be taken back
         checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
+        if (fromLogAlone) checkpointer.startWithoutCheckpoint();
         checkpointer.keepsTooMuchWhile(() -> keepsMoreThanLeader(checkpointer.neededByOthers()));
         Executor steps = step -> loop.execute(() -> asFollower(step, failed));
         SettledRows settled = new SettledRows(store.state(), steps);

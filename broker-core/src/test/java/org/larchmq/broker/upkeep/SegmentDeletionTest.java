@@ -149,6 +149,22 @@ class SegmentDeletionTest {
         assertThat(unfreed()).isZero();
     }
 
+    /** Nothing is written on a full disk, so no further checkpoint would make room. */
+    @Test
+    void aFullDiskRetriesARefusedDeletionThoughNothingIsWritten() {
+        checkpointer.keepForOthers(() -> 3 * SEGMENT_BYTES);
+        log.heedPressure(() -> CommitLog.REFUSING);
+        disk.refuse("delete commitlog", StoreError.DISK_FULL);
+        checkpointer.checkpointIfDue();
+        loop.runAll();
+        assertThat(log.startOffset()).isEqualTo(SPARES * SEGMENT_BYTES);
+
+        loop.advance(250);
+        loop.runAll();
+
+        assertThat(log.startOffset()).isEqualTo(3 * SEGMENT_BYTES);
+    }
+
     @Test
     void theLastCheckpointLeavesNoStepForLater() {
         checkpointer.last();

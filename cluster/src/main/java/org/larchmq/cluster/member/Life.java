@@ -58,6 +58,7 @@ final class Life {
     private final Flusher flusher;
     private final Runnable flushInTime;
     private final Checkpointer checkpointer;
+    private final FollowerCheckpoints checkpoints;
     private final Quorum quorum;
     private final DamageWatch damage;
 
@@ -66,7 +67,6 @@ final class Life {
     private long seenMark;
     private long tickAt = Long.MAX_VALUE;
     private long troubleAt = Long.MIN_VALUE;
-    private long completeAt = Long.MAX_VALUE;
     private boolean applying;
     private boolean isOver;
     private long provenAt;
@@ -109,6 +109,7 @@ final class Life {
         this.flushInTime = log.async().paced(this::flush, log.forQuorum(), loop);
         this.checkpointer = store.checkpointer(settings.store(), place.clock(), loop, place.files(), this::failed);
         this.quorum = maker.make(log.forQuorum());
+        this.checkpoints = new FollowerCheckpoints(log, quorum, checkpointer);
         this.seenMark = quorum.mark();
         checkpointer.keepForOthers(() -> log.keepFrom(quorum));
         loop.executeLater(this::syncProof, PROOF_MILLIS);
@@ -267,25 +268,10 @@ final class Life {
             listener.over();
             return;
         }
-        if (store.isIncomplete()) {
-            completeIfAllIsThere();
-        } else {
-            checkpointer.safeUpTo(log.safeOffset(quorum));
-            checkpointer.checkpointIfDue();
-        }
+        checkpoints.takeIfDue();
         if (!more) return;
         applying = true;
         loop.execute(this::apply);
-    }
-
-    /**
-     * A state that is built from the log alone lacks what was moved to the log's end until that is applied. The end counts that the
-     * log has when this replica has everything that was committed before it came.
-     */
-    private void completeIfAllIsThere() {
-        if (quorum.isRepairing()) return;
-        completeAt = Math.min(completeAt, store.log().endOffset()); // the log may have been cut since
-        if (store.appliedOffset() >= completeAt) store.complete();
     }
 
     /** Writes down how far the log is flushed, not each time: an older proof is true as well. */
@@ -303,6 +289,7 @@ final class Life {
             if (failure != null) throw failure;
             loop.executeLater(this::syncProof, PROOF_MILLIS);
         });
+        checkpoints.takeIfDue(); // an idle follower applies nothing
     }
 
     // ---- leading

@@ -70,7 +70,6 @@ class DamagedDerivedFileTest {
         } catch (LeaderOfClients.Lost e) {
             story.connect();
         }
-        story.sendAndWait(1, 8, true); // a rebuilt state counts as complete with the next entry
         story.end();
         assertThat(member.life()).as("the store was opened again").isNotSameAs(before);
         story.requireAllThatWasConfirmed();

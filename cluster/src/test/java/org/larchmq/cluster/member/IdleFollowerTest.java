@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.log.ReplicaLog;
 
 class IdleFollowerTest {
@@ -71,6 +72,54 @@ class IdleFollowerTest {
             story.cluster.heal();
             story.leader.advance(10_000);
             assertThat(log.startOffset()).isPositive();
+        });
+    }
+
+    /** While its disk is full the cluster may refuse all sends, and then no next entry comes. */
+    @Test
+    void aRestartedFollowerDeletesSegmentsWithoutANewEntry() {
+        BrokerSimulation.quietly(() -> {
+            BrokerStory story = new BrokerStory();
+            ReplicaLog log = story.leader.member.store().log();
+            SimulatedMember follower = story.follower();
+            SimulatedClient client = story.client;
+            client.onDelivery =
+                    delivery -> client.acknowledge(true, reply -> {}, new long[] {1, delivery.sequence(), 1});
+            story.receive();
+            story.cluster.isolate(story.cluster.others(story.leader.member).get(1)); // the log is kept for it
+            story.sendAndWait(10, 10_000, true);
+            story.leader.advance(5_000);
+            long end = log.endOffset();
+
+            follower.kill(false);
+            follower.start();
+            story.cluster.heal();
+            story.leader.advance(10_000);
+
+            assertThat(log.endOffset()).isEqualTo(end);
+            assertThat(follower.store().log().startOffset())
+                    .isEqualTo(log.startOffset())
+                    .isPositive();
+        });
+    }
+
+    @Test
+    void aRebuiltFollowerTakesACheckpointWithoutANewEntry() {
+        BrokerSimulation.quietly(() -> {
+            BrokerStory story = new BrokerStory();
+            SimulatedMember follower = story.follower();
+            story.sendAndWait(3, 100, true);
+            story.leader.advance(5_000);
+
+            follower.kill(false);
+            SimulatedDisk disk = follower.machine.disk();
+            disk.list("catalog").forEach(name -> disk.delete("catalog/" + name));
+            follower.start();
+            story.leader.advance(5_000);
+
+            assertThat(follower.machine.disk().list("catalog")).contains("anchor");
+            follower.kill(true);
+            story.end();
         });
     }
 }
