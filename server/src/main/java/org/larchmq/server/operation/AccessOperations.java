@@ -100,10 +100,7 @@ public final class AccessOperations {
                         .by(ADMIN)
                         .with(USER, PASSWORD, ROLES, LIMITS)
                         .does(AccessOperations::setUser),
-                destroying("user remove", "Remove a user.")
-                        .by(ADMIN)
-                        .with(USER)
-                        .does(AccessOperations::removeUser),
+                destroying("user remove", "Remove a user.").by(ADMIN).with(USER).does(AccessOperations::removeUser),
                 reading("role list", "List roles.")
                         .by(ADMIN)
                         .paged()
