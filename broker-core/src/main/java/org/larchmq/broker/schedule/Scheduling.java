@@ -83,13 +83,11 @@ public final class Scheduling {
     }
 
     private void answer(Client client, int requestId, ScheduleRequest request) {
-        if (request instanceof Cancel cancel) checkMayChange(client, cancel.messages());
-        else if (request instanceof Move move) checkMayChange(client, List.of(move.message()));
-        else if (request instanceof ListWaiting list) checkMayManage(client, list.filter());
+        if (request instanceof ListWaiting list) checkMayManage(client, list.filter());
         else if (request instanceof CancelAll all) checkMayManage(client, all.filter());
         Answer answer;
-        if (request instanceof Cancel cancel) answer = cancel(cancel.messages());
-        else if (request instanceof Move move) answer = move(move.message(), move.deliverAtMillis());
+        if (request instanceof Cancel cancel) answer = cancel(client, cancel.messages());
+        else if (request instanceof Move move) answer = move(client, move.message(), move.deliverAtMillis());
         else if (request instanceof ListWaiting list) answer = list(list);
         else if (request instanceof CancelAll all) answer = cancelAll(client, all);
         else throw new AssertionError("no rule for " + request);
@@ -117,20 +115,19 @@ public final class Scheduling {
         }
     }
 
-    /** Ids can be guessed from one another, so knowing one is not enough. */
-    private void checkMayChange(Client client, List<MessageId> messages) {
-        if (guard.access() == Access.UNRESTRICTED) return;
-        for (MessageId id : messages) {
-            DelayedPlace place = schedule.find(id.producerId(), id.sequence());
-            Destination destination = place == null ? null : shard.state().destination(place.destinationId());
-            if (destination != null) guard.require(client, Permission.SEND, destination.kind(), destination.name());
-        }
+    /** Returns null when the message does not wait. Ids can be guessed from one another, so knowing one is not enough. */
+    private DelayedPlace findToChange(Client client, MessageId id) {
+        DelayedPlace place = schedule.find(id.producerId(), id.sequence());
+        if (place == null || guard.access() == Access.UNRESTRICTED) return place;
+        Destination destination = shard.state().destination(place.destinationId());
+        if (destination != null) guard.require(client, Permission.SEND, destination.kind(), destination.name());
+        return place;
     }
 
-    private Answer cancel(List<MessageId> messages) {
+    private Answer cancel(Client client, List<MessageId> messages) {
         Map<MessageId, DelayedPlace> waiting = new LinkedHashMap<>();
         for (MessageId id : messages) {
-            DelayedPlace place = schedule.find(id.producerId(), id.sequence());
+            DelayedPlace place = findToChange(client, id);
             if (place != null) waiting.put(id, place);
         }
         cancelPlaces(waiting.values().stream().toList());
@@ -154,8 +151,8 @@ public final class Scheduling {
     }
 
     /** Copies the message to the end of the log with its new delivery time; the former entry counts for nothing then. */
-    private Answer move(MessageId id, long deliverAtMillis) {
-        DelayedPlace place = schedule.find(id.producerId(), id.sequence());
+    private Answer move(Client client, MessageId id, long deliverAtMillis) {
+        DelayedPlace place = findToChange(client, id);
         if (place == null) return new Answer.Report(outcome(id) + "\n", true);
         if (!shard.log().acceptsMessages()) {
             return new Answer.Refused(

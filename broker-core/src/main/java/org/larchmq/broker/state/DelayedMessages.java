@@ -201,6 +201,11 @@ final class DelayedMessages {
         return runs.size();
     }
 
+    /** The run with a number; null when there is none. */
+    DelayedRun run(int number) {
+        return number < runs.size() ? runs.get(number) : null;
+    }
+
     /** The messages of a run; with {@link #runs} for a number those of no run. A copy. */
     List<DelayedMessage> ofRun(int number) {
         if (number == runs.size()) return new ArrayList<>(recent.inOrder());
@@ -289,7 +294,7 @@ final class DelayedMessages {
     void removeVolatile(Consumer<DelayedMessage> gone) {
         for (int number = runs.size(); number >= 0; number--) {
             if (number > runs.size()) continue; // the last run has gone
-            DelayedRun run = number < runs.size() ? runs.get(number) : null;
+            DelayedRun run = run(number);
             if (number < runs.size() && (run == null || !run.hasVolatile())) continue;
             removeOfRun(number, message -> {
                 if (message.isVolatile()) gone.accept(message);

@@ -28,6 +28,7 @@ final class DelayedRun {
     private final long[] firstDue = new long[PAGES];
     private final BitSet gone = new BitSet(MESSAGES);
     private int left = MESSAGES;
+    private long logBytes;
     private int firstIndex;
     private DelayedMessage first;
     private long oldest = Long.MAX_VALUE;
@@ -51,6 +52,7 @@ final class DelayedRun {
                 message.write(page, row * DelayedMessage.BYTES);
                 run.hasVolatile |= message.isVolatile();
                 run.include(message.physicalOffset());
+                run.logBytes += SpaceCount.aligned(message.entryBytes());
             }
             run.pageIds[i] = store.store(run.pageNumber(i), page.array());
             run.firstDue[i] = DelayedMessage.dueMillis(page, 0);
@@ -68,6 +70,11 @@ final class DelayedRun {
         return left;
     }
 
+    /** Bytes of their entries in the log, without the bodies of large messages. */
+    long logBytes() {
+        return logBytes;
+    }
+
     /** The next one in order; null when all are gone. */
     DelayedMessage first() {
         return first;
@@ -80,6 +87,11 @@ final class DelayedRun {
     /** No message of the run is before this place in the log. */
     long oldestAtLeast() {
         return oldest;
+    }
+
+    /** No message of the run is after this place in the log. */
+    long newestAtMost() {
+        return newest;
     }
 
     /** The smallest place in the log. Looks at every message when the one that was there is gone. */
@@ -107,6 +119,7 @@ final class DelayedRun {
         if (message.physicalOffset() == oldest) oldestIsGone = true;
         gone.set(index);
         left--;
+        logBytes -= SpaceCount.aligned(message.entryBytes());
         if (index == firstIndex) findFirst();
     }
 
@@ -265,6 +278,7 @@ final class DelayedRun {
             DelayedMessage message = DelayedMessage.read(content, at(index));
             include(message.physicalOffset());
             hasVolatile |= message.isVolatile();
+            logBytes += SpaceCount.aligned(message.entryBytes());
             each.accept(message);
         }
     }

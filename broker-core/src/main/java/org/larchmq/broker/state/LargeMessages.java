@@ -50,6 +50,12 @@ public final class LargeMessages implements StatePart {
         return body == null ? physicalOffset : body.firstPart;
     }
 
+    /** Whether the entry of a large message stands from one place to another, both included. */
+    boolean hasAnyBetween(long from, long to) {
+        Long next = bodies.ceilingKey(from);
+        return next != null && next <= to;
+    }
+
     /** Where the last entry stands whose body begins before an offset; -1 for none. A dead letter's is far after its body. */
     public long lastWithBodyBefore(long physicalOffset) {
         for (Map.Entry<Long, Body> each : bodies.descendingMap().entrySet()) {

@@ -183,6 +183,8 @@ public final class Schedule implements StatePart {
 
     /** Shows some messages to a count. Returns what to go on with, or -1. */
     int count(int from, SpaceCount count) {
+        DelayedRun run = delayed.run(from);
+        if (run != null && orphans == 0 && count.addUnread(run)) return from + 1;
         for (DelayedMessage message : delayed.ofRun(Math.min(from, delayed.runs()))) {
             if (!isOrphan(message))
                 count.delayed(message.destinationId(), message.physicalOffset(), message.entryBytes());

@@ -112,8 +112,12 @@ public final class SpaceCount {
     }
 
     private long logBytes(long physicalOffset, int entryBytes) {
-        long aligned = (entryBytes + ENTRY_ALIGNMENT - 1L) / ENTRY_ALIGNMENT * ENTRY_ALIGNMENT;
-        return aligned + state.large().logBytes(physicalOffset);
+        return aligned(entryBytes) + state.large().logBytes(physicalOffset);
+    }
+
+    /** Bytes that an entry takes in the log. */
+    static long aligned(int entryBytes) {
+        return (entryBytes + ENTRY_ALIGNMENT - 1L) / ENTRY_ALIGNMENT * ENTRY_ALIGNMENT;
     }
 
     private void add(long size, long physicalOffset) {
@@ -130,6 +134,19 @@ public final class SpaceCount {
         long size = logBytes(physicalOffset, entryBytes);
         add(delayedByDestination.computeIfAbsent(destinationId, id -> new long[2]), size);
         add(size, physicalOffset);
+    }
+
+    /**
+     * Counts a run by its sum, since relocation counts often and a full schedule has 450 MB of pages. Returns false when the
+     * run's messages must be counted one by one.
+     */
+    boolean addUnread(DelayedRun run) {
+        long from = run.oldestAtLeast();
+        long to = run.newestAtMost();
+        boolean isOnBothSides = from < before && to >= before;
+        if (mostHolders > 0 || isOnBothSides || state.large().hasAnyBetween(from, to)) return false;
+        add(run.logBytes(), from);
+        return true;
     }
 
     void half(long physicalOffset, int entryBytes) {

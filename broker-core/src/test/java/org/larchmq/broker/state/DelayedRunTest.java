@@ -75,6 +75,7 @@ class DelayedRunTest {
         assertThat(shown).containsExactlyElementsOf(model);
         assertThat(list(restored.iterator())).containsExactlyElementsOf(model);
         assertThat(restored.size()).isEqualTo(model.size());
+        assertThat(restored.logBytes()).isEqualTo(run.logBytes()).isEqualTo(96L * model.size());
         assertThat(restored.oldest())
                 .isEqualTo(model.stream()
                         .mapToLong(DelayedMessage::physicalOffset)

@@ -18,7 +18,7 @@ class LargeMessagesTest {
 
     private final LargeMessages large = new LargeMessages();
 
-    private static ByteBuffer message(long... partsAt) {
+    static ByteBuffer message(long... partsAt) {
         ByteBuffer list = ByteBuffer.allocate(LargeBody.listBytes(partsAt.length));
         LargeBody.begin(list, 1000 * partsAt.length, partsAt.length);
         for (long at : partsAt) LargeBody.addPart(list, at, 1024);

@@ -108,6 +108,11 @@ public final class TestState {
         return read(restored, entriesInCatalog);
     }
 
+    /** Returns how often queue pages were read from the disk. */
+    long diskReads() {
+        return disk.reads();
+    }
+
     /** Returns a copy of the disk with the queue pages. */
     public SimulatedDisk copyOfDisk() {
         return disk.copy();
