@@ -16,8 +16,9 @@ public final class Main {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         int exitCode;
         try {
-            exitCode = LarchCommand.commandLine(arguments).execute(arguments);
-            LogAppender.closeLog();
+            var commandLine = LarchCommand.commandLine(arguments);
+            exitCode = commandLine.execute(arguments);
+            if (LarchCommand.mayHaveLogged(commandLine)) LogAppender.closeLog();
         } catch (Error e) { // threads that are left would keep a process alive that does nothing
             exitCode = report(e);
         }

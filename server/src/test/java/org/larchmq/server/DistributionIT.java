@@ -164,14 +164,21 @@ class DistributionIT {
     }
 
     @Test
-    void aStartTakesItsClassesFromTheArchiveThatWasRecorded() throws Exception {
+    void startsAndCommandsTakeTheirClassesFromTheRecordedArchives() throws Exception {
         try (LarchProcess recording = larchmq(Map.of(), "share-classes")) {
             assertThat(recording.awaitExit()).as(recording.errors()).isZero();
         }
         Map<String, String> environment = Map.of("LARCHMQ_JAVA_OPTS", "-Xlog:class+load:file=loaded.log");
         try (LarchProcess broker = larchmq(environment, "start", "--port", "0", "--data", "data")) {
             broker.awaitReady();
+            Map<String, String> traced = Map.of("JDK_JAVA_OPTIONS", "-Xlog:class+load:file=command.log");
+            try (LarchProcess command = larchmq(traced, "destination", "list", "--data", "data")) {
+                assertThat(command.awaitExit()).as(command.errors()).isZero();
+            }
         }
+        assertThat(Files.readAllLines(directory.resolve("command.log")))
+                .anyMatch(line -> line.contains("picocli.CommandLine") && line.contains("shared objects file"))
+                .noneMatch(line -> line.contains("logback"));
         assertThat(Files.readAllLines(directory.resolve("loaded.log")))
                 .anyMatch(line -> line.contains("org.larchmq.broker.Broker source: shared objects file (top)"));
     }

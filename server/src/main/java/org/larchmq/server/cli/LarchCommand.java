@@ -44,6 +44,13 @@ public final class LarchCommand implements Runnable {
         return commandLine;
     }
 
+    /** False after a command that only asks a broker over HTTP. It has no log, and closing one would first start it. */
+    public static boolean mayHaveLogged(CommandLine executed) {
+        ParseResult parsed = executed.getParseResult();
+        while (parsed != null && parsed.hasSubcommand()) parsed = parsed.subcommand();
+        return parsed == null || !(parsed.commandSpec().userObject() instanceof OperationCommand);
+    }
+
     /** Letters in which a word may differ from the one that was meant. */
     private static final int MOST_MISTYPED = 2;
 

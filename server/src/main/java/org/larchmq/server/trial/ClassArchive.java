@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,6 +16,7 @@ public final class ClassArchive {
     private static final int ORDERS = 20;
     private static final String JAVA_OPTIONS = "LARCHMQ_JAVA_OPTS";
     private static final String RECORDED = "classes.jsa";
+    private static final String CLASS_LIST = "classes.list";
     /** Ends the name of a second archive, for the commands that ask a broker. */
     private static final String OF_COMMANDS = ".commands";
 
@@ -37,9 +39,20 @@ public final class ClassArchive {
             String url = Sandbox.awaitReady(recorded);
             sandbox.sample("SendOrders", url, ORDERS);
             sandbox.sample("ReceiveOrders", url, ORDERS);
-            sandbox.command(
-                    "overview", Map.of("JDK_JAVA_OPTIONS", "-XX:ArchiveClassesAtExit=" + RECORDED + OF_COMMANDS));
+            sandbox.command("overview", Map.of("JDK_JAVA_OPTIONS", "-XX:DumpLoadedClassList=" + CLASS_LIST));
             recorded.stop(Sandbox.PATIENCE_SECONDS);
+            // Java 17 leaves picocli's old class files out of an archive that is recorded at an exit
+            sandbox.java(
+                            "the recording of classes",
+                            List.of(
+                                    "-Xshare:dump",
+                                    "-Xlog:disable",
+                                    "-XX:SharedClassListFile=" + CLASS_LIST,
+                                    "-XX:SharedArchiveFile=" + RECORDED + OF_COMMANDS,
+                                    "--enable-native-access=ALL-UNNAMED",
+                                    "-cp",
+                                    home.resolve("lib") + "/*"))
+                    .awaitSuccess(Sandbox.PATIENCE_SECONDS);
             keep(sandbox.directory().resolve(RECORDED), archive);
             keep(sandbox.directory().resolve(RECORDED + OF_COMMANDS), ofCommands);
         }

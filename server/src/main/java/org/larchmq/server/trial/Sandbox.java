@@ -83,14 +83,16 @@ final class Sandbox implements AutoCloseable {
     ChildProcess startSample(String program, String... arguments) {
         String classPath = home.resolve("client") + "/*:" + home.resolve("samples") + "/*";
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xshare:auto",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                "org.larchmq.samples.orders." + program));
+                "-Xshare:auto", "-XX:TieredStopAtLevel=1", "-cp", classPath, "org.larchmq.samples.orders." + program));
         command.addAll(List.of(arguments));
-        return child("the sample " + program, command, Map.of());
+        return java("the sample " + program, command);
+    }
+
+    /** Starts the Java that runs this process. */
+    ChildProcess java(String name, List<String> arguments) {
+        List<String> command = new ArrayList<>(arguments);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        return child(name, command, Map.of());
     }
 
     private synchronized ChildProcess child(String name, List<String> command, Map<String, String> environment) {
