@@ -16,6 +16,7 @@ public final class Pings implements AutoCloseable {
 
     private final RawPeer peer;
     private final Recorder latencies = new Recorder(MAX_MICROS, 3);
+    private final Recorder roundTrips = new Recorder(MAX_MICROS, 3);
     private final Thread thread = new Thread(this::run, "pings");
     private volatile String trouble = "";
     private volatile boolean stopping;
@@ -38,9 +39,11 @@ public final class Pings implements AutoCloseable {
         try {
             while (!stopping) {
                 LockSupport.parkNanos(due - System.nanoTime());
+                long sent = System.nanoTime();
                 peer.send(ping);
                 while (peer.read().get() != (byte) RawPeer.PONG) Thread.onSpinWait();
                 latencies.recordValue(Math.max(0, Math.min(MAX_MICROS, (System.nanoTime() - due) / 1000)));
+                roundTrips.recordValue(Math.min(MAX_MICROS, (System.nanoTime() - sent) / 1000));
                 due += PERIOD_NANOS;
             }
         } catch (IOException e) {
@@ -48,7 +51,12 @@ public final class Pings implements AutoCloseable {
         }
     }
 
-    /** Returns the latencies in µs since the last call. */
+    /** Returns the round trips in µs since the last call. Unlike latencies, many short pauses do not add up in them. */
+    public Histogram takeRoundTrips() {
+        return roundTrips.getIntervalHistogram();
+    }
+
+    /** Returns the latencies in µs since the last call, each from when its ping was due. */
     public Histogram takeLatencies() {
         return latencies.getIntervalHistogram();
     }

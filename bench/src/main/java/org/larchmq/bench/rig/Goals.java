@@ -29,7 +29,7 @@ final class Goals {
                 broker.secondsToReady() <= 10, "ready %.1f s after kill -9 (at most 10)", broker.secondsToReady());
     }
 
-    /** The goal for the steps of the broker's loop. Pings are an upper bound: they also wait for the rig and for a processor. */
+    /** The goal for the steps of the broker's loop. Pings only approximate them: they also wait for the rig and for a processor. */
     static Goal shortPauses(String when, Histogram pingMicros) {
         return Goal.of(
                 pingMicros.getTotalCount() > 0 && pingMicros.getMaxValue() <= 10_000,

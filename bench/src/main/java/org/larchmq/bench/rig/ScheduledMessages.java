@@ -154,7 +154,7 @@ final class ScheduledMessages extends Rig {
 
     /** A ping needs no message and no log: it tells how long the broker's loop was busy with something else. */
     private void tellWaits(String when, Pings pings) {
-        goals.judge(this, Goals.shortPauses(when, pings.takeLatencies()));
+        goals.judge(this, Goals.shortPauses(when, pings.takeRoundTrips()));
         if (!pings.trouble().isEmpty()) failed("%s", pings.trouble());
     }
 
@@ -225,7 +225,7 @@ final class ScheduledMessages extends Rig {
     private void send(int messages, String queue, LongUnaryOperator delayMillis) throws JMSException {
         byte[] body = new byte[BODY_BYTES];
         random.nextBytes(body);
-        int keepEvery = cancels == 0 ? Integer.MAX_VALUE : Math.max(1, waiting / cancels);
+        int keepEvery = Math.max(1, waiting / Math.max(1, cancels));
         try (Connection connection = connect();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             MessageProducer producer = session.createProducer(session.createQueue(queue));
@@ -235,7 +235,8 @@ final class ScheduledMessages extends Rig {
                 message.setIntProperty("number", i);
                 producer.setDeliveryDelay(Math.max(0, delayMillis.applyAsLong(i)));
                 producer.send(message);
-                if (queue.equals(NEXT_YEAR) && i % keepEvery == 0) toCancel.add(message.getJMSMessageID());
+                if (cancels > 0 && queue.equals(NEXT_YEAR) && i % keepEvery == 0)
+                    toCancel.add(message.getJMSMessageID());
                 if (i % UNIT == UNIT - 1) session.commit();
             }
             session.commit();

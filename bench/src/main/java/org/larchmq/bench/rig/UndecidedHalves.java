@@ -75,7 +75,7 @@ final class UndecidedHalves {
     static Histogram waits(int port, int seconds) throws IOException, InterruptedException {
         try (Pings pings = new Pings(port)) {
             TimeUnit.SECONDS.sleep(seconds);
-            return pings.takeLatencies();
+            return pings.takeRoundTrips();
         }
     }
 
