@@ -92,11 +92,7 @@ final class HalfMessages extends Rig {
 
     @Override
     void run() throws Exception {
-        BrokerProcess.Spec spec = broker(
-                work.resolve("data"),
-                "transactional.checkAfter=500ms",
-                "transactional.executeTimeout=" + EXECUTE_TIMEOUT_MILLIS + "ms");
-        if (undecided > 0) spec = spec.with("store.segmentSize=" + SEGMENT_BYTES + "B");
+        BrokerProcess.Spec spec = impatientBroker("data");
         factory = Jndi.connectionFactory(
                 jndiFactory, "failover:(" + spec.url() + ")?maxReconnectDelay=200", "ConnectionFactory");
         BrokerProcess broker = startBroker(spec);
@@ -104,8 +100,15 @@ final class HalfMessages extends Rig {
             for (int threads : new int[] {1, 64}) measure(threads);
         }
         if (messages > 0) broker = decide(broker, spec);
-        if (undecided > 0) broker = leaveUndecided(broker, spec);
         checkAndStop(broker);
+        if (undecided > 0) leaveUndecided();
+    }
+
+    private BrokerProcess.Spec impatientBroker(String directory) {
+        return broker(
+                work.resolve(directory),
+                "transactional.checkAfter=500ms",
+                "transactional.executeTimeout=" + EXECUTE_TIMEOUT_MILLIS + "ms");
     }
 
     private BrokerProcess decide(BrokerProcess first, BrokerProcess.Spec spec)
@@ -136,7 +139,10 @@ final class HalfMessages extends Rig {
         return broker;
     }
 
-    private BrokerProcess leaveUndecided(BrokerProcess running, BrokerProcess.Spec spec) throws Exception {
+    /** Uses a directory of its own, so that nothing else waits in the log. */
+    private void leaveUndecided() throws Exception {
+        BrokerProcess.Spec spec = impatientBroker("undecided").with("store.segmentSize=" + SEGMENT_BYTES + "B");
+        BrokerProcess running = startBroker(spec);
         var halves = new UndecidedHalves(factory, undecided);
         say("%,d half messages of senders that are gone; %,.0f were prepared per second", undecided, halves.prepare());
         say("peak memory of the broker: %,d MiB", running.peakResidentBytes() >> 20);
@@ -151,7 +157,7 @@ final class HalfMessages extends Rig {
                 "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limit is %,d MiB",
                 log.peak() >> 20, log.afterwards() >> 20, limit >> 20);
         if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
-        return broker;
+        checkAndStop(broker);
     }
 
     private interface Numbered {
