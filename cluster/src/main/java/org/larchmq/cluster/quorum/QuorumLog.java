@@ -58,9 +58,18 @@ public interface QuorumLog {
 
     long votersOffset();
 
-    /** Whether a log that ends there is known to have that entry too. */
-    default boolean isWithLastVoters(LogEnd other) {
-        return other.offset() >= votersOffset() && other.offset() <= endOffset() && has(other);
+    /**
+     * Whether another replica is known to have had that entry too.
+     *
+     * @param reach see {@link Ballot#reach}. It may pair the entry's offset with a later epoch, in which the entry was
+     *     confirmed. Two logs with entries of that epoch are equal up to its beginning.
+     */
+    default boolean isWithLastVoters(LogEnd reach) {
+        if (reach.offset() < votersOffset() || reach.offset() > endOffset()) return false;
+        if (has(reach)) return true;
+        if (reach.offset() > votersOffset() || reach.epoch() <= 0 || !knowsEndOf(reach.epoch())) return false;
+        LogEnd confirming = endOf(reach.epoch());
+        return confirming.epoch() == reach.epoch() && confirming.offset() > reach.offset();
     }
 
     /** The voters before that entry. They may be forgotten once it is committed, and are {@link VoterSet#NONE} then. */

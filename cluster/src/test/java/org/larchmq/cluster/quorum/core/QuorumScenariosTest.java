@@ -438,6 +438,26 @@ class QuorumScenariosTest {
         story.end();
     }
 
+    /** The ballot then has the removal's offset with a later epoch, and no log has such an entry. */
+    @Test
+    void aVoterWhoseRemovalALaterEpochCommittedIsNotWaitedFor() {
+        Story story = new Story(3, Rules::new);
+        SimulatedCluster cluster = story.cluster;
+        long beforeChange = story.leader.log.endOffset();
+        cluster.kill(story.third, false);
+        cluster.kill(story.second, false);
+        story.changeVoters(story.leader.log.voters().without(story.third.id));
+        cluster.kill(story.leader, false);
+        cluster.start(story.leader);
+        cluster.start(story.second);
+        story.awaitService();
+        cluster.run(1000);
+        cluster.kill(story.leader, false);
+        story.restartWithLogUpTo(story.second, beforeChange);
+        cluster.start(story.leader);
+        story.awaitService();
+    }
+
     /** Nobody knows any more that the removal is committed, and one of the two that are left has lost it. */
     @Test
     void aVoterWhoseRemovalWasCommittedIsNotWaitedFor() {
