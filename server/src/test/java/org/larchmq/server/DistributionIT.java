@@ -72,8 +72,10 @@ class DistributionIT {
 
     @Test
     void everyLibraryIsThereOnce() throws IOException {
-        List<String> names =
-                namesIn("lib").filter(name -> !name.contains("native")).toList();
+        List<String> names = namesIn("lib")
+                .filter(name -> !name.contains(".jsa")) // another test records archives of classes there
+                .filter(name -> !name.contains("native"))
+                .toList();
         assertThat(names.stream().map(name -> name.replaceFirst("-\\d.*", ""))).doesNotHaveDuplicates();
         assertThat(names).noneMatch(name -> name.startsWith("slf4j-simple") || name.startsWith("larchmq-samples"));
         assertThat(HOME.resolve("LICENSE")).isRegularFile();
