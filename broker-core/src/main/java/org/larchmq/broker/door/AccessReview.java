@@ -1,12 +1,16 @@
 package org.larchmq.broker.door;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ErrorCode;
 
 /**
@@ -16,11 +20,15 @@ import org.larchmq.message.ErrorCode;
 public final class AccessReview {
     private static final int INTERVAL_MILLIS = 100;
     private static final int OBJECTS_PER_STEP = 1000;
+    private static final int SECONDS_TO_SETTLE = 60;
 
     private final Guard guard;
     private final Sessions sessions;
     private final CommitCycle cycle;
     private final Set<OpenSession> waiting = new LinkedHashSet<>();
+    /** Consumers without the permission whose time to settle is running. */
+    private final Set<Consumer> settling = new HashSet<>();
+
     private AccessRules seen;
 
     public AccessReview(Guard guard, Sessions sessions, CommitCycle cycle) {
@@ -52,8 +60,32 @@ public final class AccessReview {
 
     private void review(OpenSession session) {
         Client client = session.client();
-        if (session.destinations().guard().isUserRemoved())
+        if (session.destinations().guard().isUserRemoved()) {
             client.output().close(ErrorCode.AUTHENTICATION, Guard.whyRemoved(client));
-        else session.consumers().endForbidden();
+            return;
+        }
+        session.consumers().endForbidden();
+        for (Consumer consumer : session.consumers().all()) {
+            if (holdsForbidden(session, consumer) && settling.add(consumer))
+                cycle.runLater(SECONDS_TO_SETTLE * 1000L, () -> closeUnlessSettled(session, consumer));
+        }
+    }
+
+    private static boolean holdsForbidden(OpenSession session, Consumer consumer) {
+        if (!consumer.isClosed() || consumer.isEmptyHanded()) return false;
+        Destination from = consumer.feed().subscription().destination();
+        return !from.kind().isTemporary()
+                && !session.destinations().guard().allows(Permission.CONSUME, from.kind(), from.name());
+    }
+
+    /** Taking back only the messages would let a late commit succeed without them, so the connection has to end. */
+    private void closeUnlessSettled(OpenSession session, Consumer consumer) {
+        settling.remove(consumer);
+        Client client = session.client();
+        if (client.hasEnded() || !holdsForbidden(session, consumer)) return;
+        String why = client.caller().who() + " has lost the permission 'consume' on "
+                + consumer.feed().subscription().destination() + ", and has not settled its messages within "
+                + SECONDS_TO_SETTLE + " s; they go to other consumers. Connect again";
+        client.output().close(ErrorCode.AUTHORIZATION, why);
     }
 }

@@ -85,4 +85,59 @@ class ForbiddenConsumersTest extends GuardFixture {
         assertThat(Stream.of(2, 3, 4).map(id -> consume(alice, id, DestinationKind.QUEUE, "own")))
                 .containsExactly(ErrorCode.OK, ErrorCode.OK, ErrorCode.LIMIT_REACHED);
     }
+
+    @Test
+    void aSilentHolderLosesItsConnectionAndMessagesAfterAMinute() {
+        hold(DestinationKind.QUEUE, 2);
+        revoke();
+        broker.advance(59_000);
+        assertThat(alice.isGone()).isFalse();
+        revoke(); // a further change of the rules gives no more time
+        broker.advance(1_000);
+        assertThat(alice.events).singleElement().asString().contains("AUTHORIZATION", "queue 'secret'", "60 s");
+        assertThat(leftForOthers()).containsExactly("1x2", "2x2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void closingTheConsumerWithEverythingSeenKeepsNothingLonger(boolean closesFirst) {
+        hold(DestinationKind.QUEUE, 2);
+        if (!closesFirst) revoke();
+        broker.answer(then -> alice.closeConsumer(1, 2, then));
+        if (closesFirst) revoke();
+        broker.advance(60_000);
+        assertThat(leftForOthers()).containsExactly("1x2", "2x2");
+    }
+
+    @Test
+    void aClientThatSettlesInTimeKeepsItsConnection() {
+        hold(DestinationKind.QUEUE, 1);
+        revoke();
+        broker.answer(then -> alice.acknowledge(true, then, new long[] {1, 1, 1}));
+        broker.advance(60_000);
+        assertThat(alice.isGone()).isFalse();
+    }
+
+    @Test
+    void aPermissionThatReturnsSparesTheConnectionUntilItIsRevokedAgain() {
+        hold(DestinationKind.QUEUE, 1);
+        revoke();
+        allowOnly("all", "#");
+        broker.advance(60_000);
+        revoke();
+        assertThat(alice.isGone()).isFalse();
+        broker.advance(60_000);
+        assertThat(alice.isGone()).isTrue();
+    }
+
+    @Test
+    void messagesOfItsOwnTemporaryQueueCostNoConnection() {
+        String temporary = open(alice, DestinationKind.TEMPORARY_QUEUE, "").name();
+        consume(alice, 1, DestinationKind.TEMPORARY_QUEUE, temporary);
+        send(alice, alice.handle(DestinationKind.TEMPORARY_QUEUE, temporary));
+        broker.answer(then -> alice.closeConsumer(1, 1, then));
+        revoke();
+        broker.advance(60_000);
+        assertThat(alice.isGone()).isFalse();
+    }
 }

@@ -680,6 +680,12 @@ public final class SimulatedClient implements SessionOutput {
     }
 
     @Override
+    public void close(ErrorCode code, String why) {
+        events.add("closed " + code + ": " + why);
+        disconnect();
+    }
+
+    @Override
     public void recall(int consumerId) {
         collect(() -> events.add("recall " + consumerId));
     }
