@@ -119,6 +119,10 @@ public final class AdministeredBroker implements AutoCloseable {
         return broker.port();
     }
 
+    public int tlsPort() {
+        return broker.tlsPort();
+    }
+
     /** Calls an operation as the owner. @param arguments names and values in turn */
     public Map<String, Object> call(String operation, Object... arguments) throws IOException {
         return client(owner).call(operation, Json.of(arguments));

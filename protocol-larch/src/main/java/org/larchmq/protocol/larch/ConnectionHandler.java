@@ -98,8 +98,12 @@ final class ConnectionHandler extends LastHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == TlsGate.WITHOUT_TLS) fatal(ErrorCode.PROTOCOL, Strangers.WITHOUT_TLS);
-        else if (event instanceof Answer.Refused last) fatal(last.code(), last.why());
+        if (event instanceof TlsGate.WithoutTls plain) {
+            speaksHttp = Strangers.isHttp(plain.firstFourBytes());
+            fatal(ErrorCode.PROTOCOL, speaksHttp ? Strangers.describe(plain.firstFourBytes()) : Strangers.WITHOUT_TLS);
+        } else if (event instanceof Answer.Refused last) {
+            fatal(last.code(), last.why());
+        }
     }
 
     // ---- frames

@@ -15,12 +15,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * Stands first in a connection to a port for TLS, until it has seen how the client begins: with a handshake, or without TLS.
- * Then it makes room for what encrypts, as soon as the {@link HandshakePace} allows, or says {@link #WITHOUT_TLS} to the next
+ * Then it makes room for what encrypts, as soon as the {@link HandshakePace} allows, or says {@link WithoutTls} to the next
  * handler, which can still answer.
  */
 public final class TlsGate extends ByteToMessageDecoder {
     /** The event that says that a client speaks no TLS. */
-    public static final Object WITHOUT_TLS = new Object();
+    public record WithoutTls(int firstFourBytes) {}
 
     /** The name of the handler that encrypts. */
     public static final String HANDLER = "tls";
@@ -49,8 +49,9 @@ public final class TlsGate extends ByteToMessageDecoder {
             if (end.mayBegin(address, later)) begin(context);
             else waiting = later;
         } else {
+            WithoutTls event = new WithoutTls(in.readInt());
             in.skipBytes(in.readableBytes());
-            context.fireUserEventTriggered(WITHOUT_TLS);
+            context.fireUserEventTriggered(event);
         }
     }
 
