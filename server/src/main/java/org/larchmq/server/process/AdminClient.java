@@ -11,6 +11,8 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Map;
 import java.util.StringJoiner;
 import javax.net.ssl.HttpsURLConnection;
@@ -84,10 +86,7 @@ public record AdminClient(String url, TlsFiles tls, String token) {
             throw new IOException(
                     url + " did not answer in time. Remedy: look at the state before you repeat a change", e);
         } catch (SSLException e) {
-            throw new IOException(
-                    "TLS with " + url + " failed: " + e.getMessage()
-                            + ". Remedy: check the host name and --trust, or write http:// for a port without TLS",
-                    e);
+            throw new IOException("TLS with " + url + " failed: " + explain(e), e);
         } catch (TlsException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IOException | IllegalArgumentException e) {
@@ -96,6 +95,17 @@ public record AdminClient(String url, TlsFiles tls, String token) {
                             + " did not answer as LarchMQ's administration does. Remedy: name the admin.port of a running broker, usually 5681",
                     e);
         }
+    }
+
+    private static String explain(SSLException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException)
+                return "the broker's certificate has expired. Remedy: replace its tls.certificate, which needs no restart";
+            if (cause instanceof CertificateNotYetValidException)
+                return "the broker's certificate is not valid yet. Remedy: check the clocks of both machines";
+        }
+        return failure.getMessage()
+                + ". Remedy: check the host name and --trust, or write http:// for a port without TLS";
     }
 
     private static String query(Map<String, ?> arguments) {

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.server.AdministeredBroker;
@@ -199,6 +201,17 @@ class HttpServerTest {
                     .until(() -> client.call("check", Map.of("name", "certificate"))
                             .toString()
                             .contains("status=ok"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-5,has expired,replace its tls.certificate", "5,is not valid yet,check the clocks"})
+    void aCommandNamesTheRemedyForACertificateOutOfDate(int fromDay, String cause, String remedy) throws Exception {
+        TlsFiles own = SelfSigned.write(data.resolve("broker"), List.of("127.0.0.1"), fromDay, 2);
+        String[] settings = {"admin.tls=true", "tls.certificate=" + own.certificate(), "tls.key=" + own.key()};
+        try (var broker = new AdministeredBroker(data.resolve("data"), settings).start()) {
+            var client = new AdminClient(broker.administration.url(), TlsFiles.of(null, null, own.certificate()), "");
+            assertThatThrownBy(() -> client.logIn("", "")).hasMessageContainingAll(cause, remedy);
         }
     }
 
