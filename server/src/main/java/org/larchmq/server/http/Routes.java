@@ -168,7 +168,7 @@ final class Routes extends Handler.Abstract {
         String[] basic = new String(Base64.getDecoder().decode(asked.credentials("Basic")), UTF_8).split(":", 2);
         if (basic.length == 2) admitLogin(asked);
         Caller caller = basic.length == 2
-                ? services.logins().byPassword(asked.stranger(), basic[0], basic[1])
+                ? services.logins().forScrape(asked.stranger(), basic[0], basic[1])
                 : services.logins().byToken(asked.stranger(), asked.credentials("Bearer"));
         gateway.checkMayList(caller);
         admit(caller, asked);

@@ -47,6 +47,7 @@ public final class Logins {
     private final Map<String, Grantee> issued = new LinkedHashMap<>();
 
     private final WrongPasswords wrongPasswords = new WrongPasswords();
+    private final RecentScrapers scrapers = new RecentScrapers();
 
     public record Token(String token, long validSeconds) {}
 
@@ -102,8 +103,16 @@ public final class Logins {
         return new Login(user, verifierOf(user), nanoTime.getAsLong() + TOKEN_LIFE.toNanos());
     }
 
+    /** Checks the password that comes with a request for metrics. @throws AdminException UNAUTHENTICATED or TOO_MANY */
+    public Caller forScrape(Caller from, String user, String password) {
+        Caller caller = byPassword(from, user, password);
+        if (scrapers.add(caller, nanoTime.getAsLong()))
+            authenticator.access().audit().record(AuditEvent.ok(caller, AuditEvent.LOGIN, "/metrics", ""));
+        return caller;
+    }
+
     /** Checks a password, without making a token. */
-    public Caller byPassword(Caller from, String user, String password) {
+    Caller byPassword(Caller from, String user, String password) {
         Caller caller = as(user, from);
         boolean isBlocked = wrongPasswords.isBlocked(caller, nanoTime.getAsLong());
         boolean isRight = !isBlocked && !user.isEmpty() && isRight(caller, password);

@@ -72,6 +72,20 @@ class MetricsTest {
         }
     }
 
+    @Test
+    void manyScrapesWithAPasswordAreOneLoginInTheAudit(@TempDir Path data) throws Exception {
+        try (var broker = new AdministeredBroker(data).start()) {
+            broker.call("user set", "user", "scraper", "password", broker.password, "roles", List.of("viewer"));
+            String basic = Base64.getEncoder().encodeToString(("scraper:" + broker.password).getBytes(UTF_8));
+            for (int i = 0; i < 3; i++) scrape(broker, "*", "Basic " + basic);
+        }
+        assertThat(Files.readAllLines(data.resolve("audit.jsonl")))
+                .filteredOn(line -> line.contains("\"action\":\"login\""))
+                .singleElement()
+                .asString()
+                .contains("scraper", "127.0.0.1", "/metrics", "\"ok\"");
+    }
+
     private static String table(String metrics) {
         return Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\S+ (\\w+)\n(.*)")
                 .matcher(metrics)
