@@ -15,15 +15,22 @@ import java.util.concurrent.atomic.AtomicLong;
  * One thread.
  */
 public final class Traffic implements AutoCloseable {
+    public static final String QUEUE = "traffic";
+
     private static final int SIZE_BYTES = 1024;
     private static final long JOIN_MILLIS = 90_000;
     private static final Duration QUIET = Duration.ofSeconds(15);
 
     /**
-     * @param window        asynchronous sends in flight per producer; 0: blocking sends
-     * @param ratePerSecond of all producers together; 0: flat out
+     * @param window          asynchronous sends in flight per producer; 0: blocking sends
+     * @param ratePerSecond   of all producers together; 0: flat out
+     * @param transactionSize messages per transaction on both sides; 0: no transactions
      */
-    public record Shape(int producers, int consumers, int window, int ratePerSecond) {}
+    public record Shape(int producers, int consumers, int window, int ratePerSecond, int transactionSize) {
+        public Shape(int producers, int consumers, int window, int ratePerSecond) {
+            this(producers, consumers, window, ratePerSecond, 0);
+        }
+    }
 
     /** What happened between two readings. With a rate, latencies count from the time when a send was due. */
     public record Interval(long sent, double seconds, long sendP99Micros, long endToEndP99Micros) {
@@ -59,7 +66,7 @@ public final class Traffic implements AutoCloseable {
         return new PerfSettings(
                 null,
                 null,
-                "traffic",
+                QUEUE,
                 false,
                 1,
                 shape.producers(),
@@ -71,7 +78,7 @@ public final class Traffic implements AutoCloseable {
                 shape.ratePerSecond(),
                 shape.window(),
                 true,
-                0,
+                shape.transactionSize(),
                 Session.AUTO_ACKNOWLEDGE,
                 null,
                 null,

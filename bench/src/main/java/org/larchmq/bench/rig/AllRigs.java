@@ -32,6 +32,7 @@ import picocli.CommandLine.Command;
             XaKill.class,
             XaApplication.class,
             Hostile.class,
+            SecurityCost.class,
             TlsFlood.class,
             TlsAttacker.class,
             Space.class,
