@@ -10,6 +10,7 @@ import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
@@ -28,6 +29,8 @@ final class BlockedKey {
 
     private final ConnectionFactory factory;
     private final Histogram latencies = new Histogram(MOST_MICROS, 3);
+    /** The first thing that a listener has found wrong; the provider would only log an exception. */
+    private final AtomicReference<String> trouble = new AtomicReference<>();
 
     /** In µs. */
     record Result(long p99Alone, long p99Beside) {
@@ -68,13 +71,16 @@ final class BlockedKey {
 
     private void received(Message message) {
         try {
-            if (!message.propertyExists(SENT)) throw new IllegalStateException("the blocked key is not held");
+            if (!message.propertyExists(SENT)) {
+                trouble.compareAndSet(null, "a second consumer has got a message of the blocked key");
+                return;
+            }
             long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - message.getLongProperty(SENT));
             synchronized (latencies) {
                 latencies.recordValue(Math.min(MOST_MICROS, micros));
             }
         } catch (JMSException e) {
-            throw new IllegalStateException(e);
+            trouble.compareAndSet(null, "a received message cannot be read: " + e);
         }
     }
 
@@ -85,7 +91,7 @@ final class BlockedKey {
             for (int i = 0; i < CONSUMERS; i++) consumers.add(consumer(queue));
             reset();
             send(session, producer, 0, System.nanoTime());
-            awaitFirst(); // they have passed over what waits by then
+            awaitReceived(1); // they have passed over what waits by then
             reset();
             long due = System.nanoTime();
             for (int i = 0; i < seconds * PER_SECOND; i++) {
@@ -93,6 +99,7 @@ final class BlockedKey {
                 while (System.nanoTime() < due) LockSupport.parkNanos(due - System.nanoTime());
                 send(session, producer, i, due);
             }
+            awaitReceived(seconds * PER_SECOND); // a message that never comes has no latency
         } finally {
             for (Connection consumer : consumers) consumer.close();
         }
@@ -107,11 +114,12 @@ final class BlockedKey {
         }
     }
 
-    private void awaitFirst() {
+    private void awaitReceived(int messages) {
         long limit = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (System.nanoTime() < limit) {
+            if (trouble.get() != null) throw new RigException(trouble.get());
             synchronized (latencies) {
-                if (latencies.getTotalCount() > 0) return;
+                if (latencies.getTotalCount() >= messages) return;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }

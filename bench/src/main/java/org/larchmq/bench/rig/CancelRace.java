@@ -74,6 +74,10 @@ final class CancelRace {
         isDone = true;
         for (Thread thread : threads) thread.join();
         if (failure != null) throw failure;
+        if (messages > 0 && (count(Answer.CANCELLED) == 0 || count(Answer.DUE) == 0)) {
+            throw new RigException("there was no race: " + count(Answer.CANCELLED) + " of " + answers.size()
+                    + " messages were cancelled");
+        }
         return new Result(count(Answer.CANCELLED), delivered.size(), wrong());
     }
 

@@ -5,6 +5,8 @@ import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.larchmq.bench.rig.RecordedSession.Sending;
 import org.larchmq.checker.AckMode;
@@ -27,6 +29,7 @@ final class ExtensionLoad {
     static final String WITH_DELAYS = "queue://keyed";
 
     private static final String KEYED = "queue:keyed", DELAYED = "queue:delayed", TAGGED = "queue:tagged";
+    private static final String CANCEL = "cancel";
     private static final int KEYS = 30, TAGS = 5, PER_SECOND = 50;
     private static final int LONGEST_DELAY_MILLIS = 3_000;
     private static final int RECEIVE_MILLIS = 100, UNIT = 5;
@@ -36,6 +39,8 @@ final class ExtensionLoad {
     private final Client client;
     private final int sizeBytes;
     private final Random seeds;
+    /** The kinds of work that have not succeeded once. */
+    private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
     ExtensionLoad(Client client, int sizeBytes, long seed) {
         this.client = client;
@@ -55,7 +60,13 @@ final class ExtensionLoad {
         consumers.add(new Consumer("c-half", HalfLoad.QUEUE, null));
         consumers.add(new Consumer("c-tagged1", TAGGED, Tags.anyOf("t0", "t1")));
         consumers.add(new Consumer("c-tagged2", TAGGED, Tags.anyOf("t1", "t2")));
+        missing.addAll(List.of(KEYED, DELAYED, TAGGED, CANCEL));
         load.add(producers, consumers, List.of(KEYED, DELAYED, TAGGED, HalfLoad.QUEUE));
+    }
+
+    /** Workers take every exception for a kill, and a history of nothing but refusals violates no invariant. */
+    void checkAllWorked() {
+        if (!missing.isEmpty()) throw new RigException("these parts of the load have never succeeded: " + missing);
     }
 
     private interface Step {
@@ -87,6 +98,7 @@ final class ExtensionLoad {
             if (random.nextInt(3) > 0) return;
             Sent cancelled = sent.get(random.nextInt(sent.size()));
             session.cancel(cancelled.mid, cancelled.messageId);
+            missing.remove(CANCEL);
         }
     }
 
@@ -137,6 +149,7 @@ final class ExtensionLoad {
             for (; received < UNIT && !hasFailed; received++) {
                 Message message = session.receive(queue, RECEIVE_MILLIS);
                 if (message == null) break;
+                missing.remove(queue);
                 hasFailed = message.getJMSCorrelationID().hashCode() % FAILING == 0;
             }
             if (hasFailed) session.rollback();

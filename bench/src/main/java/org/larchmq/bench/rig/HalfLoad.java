@@ -40,13 +40,17 @@ final class HalfLoad {
     private final HistoryWriter history;
     private final Random random;
     private final Set<String> undecided = ConcurrentHashMap.newKeySet();
-    private final Thread sender = new Thread(this::send, "p-half");
+    private final Thread sender = new Thread(this::run, "p-half");
     private final LocalTransactionListener business = new Business();
+    private final SenderFailures failures;
     private JMSContext stays;
+    private volatile RuntimeException failure;
+    private volatile boolean hasCommitted;
     private volatile boolean isStopping;
     private int halves;
 
-    HalfLoad(String jndiFactory, String url, HistoryWriter history, long seed) {
+    HalfLoad(String jndiFactory, String url, HistoryWriter history, long seed, int kills) {
+        this.failures = new SenderFailures(kills);
         this.factory = Jndi.connectionFactory(
                 jndiFactory, "failover:(" + url + ")?maxReconnectDelay=100", "ConnectionFactory");
         this.history = history;
@@ -64,12 +68,14 @@ final class HalfLoad {
     void finish() throws InterruptedException {
         isStopping = true;
         sender.join(TimeUnit.SECONDS.toMillis(END_SECONDS));
+        if (failure != null) throw new RigException("p-half failed: " + failure, failure);
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
         while (!undecided.isEmpty() && System.nanoTime() < until) Thread.sleep(50);
         if (sender.isAlive() || !undecided.isEmpty()) {
             throw new RigException("after " + END_SECONDS + " s half messages are not decided: " + undecided);
         }
         stays.close();
+        if (!hasCommitted) throw new RigException("no half message was committed, so J15 has nothing to judge");
     }
 
     // ---- what is written down
@@ -85,6 +91,7 @@ final class HalfLoad {
             case ROLLED_BACK -> write(Op.HALF_DECIDED, Phase.FAIL, tx);
             case COMMITTED, DEAD_LETTERED -> write(Op.HALF_DECIDED, Phase.OK, tx);
         }
+        if (outcome.isCommitted()) hasCommitted = true;
         if (outcome.state() != Outcome.State.UNDECIDED) undecided.remove(tx);
     }
 
@@ -94,6 +101,14 @@ final class HalfLoad {
     }
 
     // ---- sending
+
+    private void run() {
+        try {
+            send();
+        } catch (RuntimeException e) {
+            failure = e; // the top of a thread: the rig ends with it
+        }
+    }
 
     private void send() {
         while (!isStopping) {
@@ -105,7 +120,7 @@ final class HalfLoad {
                     LockSupport.parkNanos(1_000_000_000L / PER_SECOND);
                 }
             } catch (JMSException | JMSRuntimeException e) {
-                // whether it is stored is not known: if it is, the broker asks
+                failures.add(e); // whether it is stored is not known: if it is, the broker asks
             }
         }
     }

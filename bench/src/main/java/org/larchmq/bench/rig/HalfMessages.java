@@ -47,6 +47,7 @@ final class HalfMessages extends Rig {
     private static final long RECEIVE_MILLIS = 500;
     private static final int LIMIT_SECONDS = 300;
     private static final int PING_SECONDS = 20;
+    private static final int ENOUGH_FOR_MISHAPS = 5_000;
     /** What an undecided message of this rig takes in the log, about. */
     private static final int HALF_BYTES = 160;
 
@@ -84,6 +85,7 @@ final class HalfMessages extends Rig {
     private volatile boolean isDone;
     private ConnectionFactory factory;
     private BusinessTransactions transactions;
+    private SenderFailures failures;
 
     @Override
     void checkMachine() {
@@ -115,17 +117,19 @@ final class HalfMessages extends Rig {
             throws InterruptedException, SQLException {
         BusinessTable table = new BusinessTable();
         transactions = new BusinessTransactions(table);
+        failures = new SenderFailures(senders * kills);
         BrokerProcess broker = first;
         List<Thread> consumers = threads(QUEUES, this::consume);
         List<Thread> producers = threads(senders, this::send);
         for (int kill = 1; kill <= kills; kill++) {
-            while (sent.get() < (long) messages * kill / (kills + 1)) Thread.sleep(10);
+            while (wrong.isEmpty() && sent.get() < (long) messages * kill / (kills + 1)) Thread.sleep(10);
             broker.kill();
             broker = startBroker(spec);
         }
         for (Thread producer : producers) producer.join();
         Set<String> orders = table.orders();
         say("%,d half messages sent over %d kills; %,d committed", sent.get(), kills, orders.size());
+        if (2L * orders.size() < messages) failed("fewer than half were committed, where three quarters are planned");
         try (JMSContext stays = factory.createContext()) { // the senders are gone, and cannot be asked any more
             LarchExtensions.of(stays).transactional(GROUP, transactions);
             awaitDelivery(orders);
@@ -156,6 +160,7 @@ final class HalfMessages extends Rig {
         say(
                 "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limit is %,d MiB",
                 log.peak() >> 20, log.afterwards() >> 20, limit >> 20);
+        goals.judge(this, Goal.of(log.peak() <= limit, "the log stays within its limit beside other traffic"));
         if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
         checkAndStop(broker);
     }
@@ -196,7 +201,7 @@ final class HalfMessages extends Rig {
             });
             double halves = rate(threads, (context, queue) -> {
                 TransactionalProducer producer = LarchExtensions.of(context).transactional("rate", new Always());
-                return () -> producer.send(queue, context.createTextMessage("x"), null);
+                return () -> requireCommitted(producer.send(queue, context.createTextMessage("x"), null));
             });
             say("%d senders: %,.0f persistent sends/s, %,.0f half messages/s", threads, plain, halves);
             ratios.add(halves / plain);
@@ -205,6 +210,10 @@ final class HalfMessages extends Rig {
         goals.judge(
                 this,
                 Goal.of(ratio >= 0.45, "%d senders reach %.2f of persistent sends (at least 0.45)", threads, ratio));
+    }
+
+    private static void requireCommitted(Outcome outcome) {
+        if (!outcome.isCommitted()) throw new RigException("a commit was answered with " + outcome);
     }
 
     private interface Sender {
@@ -225,6 +234,8 @@ final class HalfMessages extends Rig {
             }
         });
         for (Thread thread : running) thread.join();
+        if (!wrong.isEmpty()) throw new RigException(wrong.get(0));
+        if (count.sum() == 0) throw new RigException("nothing was sent in " + measureSeconds + " s");
         return count.sum() / (double) measureSeconds;
     }
 
@@ -247,12 +258,10 @@ final class HalfMessages extends Rig {
         while (sent.get() < messages) {
             try (JMSContext context = factory.createContext()) {
                 TransactionalProducer producer = LarchExtensions.of(context).transactional(GROUP, transactions);
-                while (sent.get() < messages) {
-                    if (dice.nextInt(200) == 0) sendAndDie(dice);
-                    else sendOne(context, producer, dice, mishap(dice));
-                }
-            } catch (JMSRuntimeException | JMSException | IOException e) {
-                // the outcome is not known to the sender; the broker asks
+                while (sent.get() < messages && dice.nextInt(200) > 0) sendOne(context, producer, dice, mishap(dice));
+                if (sent.get() < messages) sendAndDie(dice);
+            } catch (JMSRuntimeException | JMSException e) {
+                failures.add(e); // the outcome is not known to the sender; the broker asks
             }
         }
     }
@@ -267,7 +276,7 @@ final class HalfMessages extends Rig {
     }
 
     /** Sends over a connection that is cut in the local transaction, so that the broker must ask another one. */
-    private void sendAndDie(Random dice) throws IOException, JMSException {
+    private void sendAndDie(Random dice) {
         try (Relay relay = new Relay(port);
                 JMSContext context = Jndi.connectionFactory(jndiFactory, relay.url(), "ConnectionFactory")
                         .createContext()) {
@@ -276,6 +285,8 @@ final class HalfMessages extends Rig {
                 deaths.incrementAndGet();
                 breakOff();
             });
+        } catch (JMSRuntimeException | JMSException | IOException e) {
+            // cut as planned, or the broker is down: the verdict requires that some senders have died
         }
     }
 
@@ -326,6 +337,9 @@ final class HalfMessages extends Rig {
         say(
                 "%,d senders died; %,d checks, of which %,d came before their transaction",
                 deaths.get(), transactions.checks(), transactions.overtaken());
+        if (messages >= ENOUGH_FOR_MISHAPS && (deaths.get() == 0 || transactions.checks() == 0)) {
+            failed("no sender has died, or the broker has never asked");
+        }
         for (String each : wrong.subList(0, Math.min(20, wrong.size()))) failed("%s", each);
         say("%,d rows compared, %,d delivered, %d wrong", orders.size(), delivered.size(), wrong.size());
     }

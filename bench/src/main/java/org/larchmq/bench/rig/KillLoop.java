@@ -65,10 +65,11 @@ final class KillLoop extends Rig {
         var client = new Client(jndiFactory, broker.url(), history);
         var load = new MixedLoad(
                 client, new MixedLoad.Settings(producers, rate, sizeBytes, true, waitingPerSecond), random.nextLong());
-        HalfLoad halves = extensions ? new HalfLoad(jndiFactory, broker.url(), history, random.nextLong()) : null;
+        HalfLoad halves = extensions ? new HalfLoad(jndiFactory, broker.url(), history, random.nextLong(), cycles) : null;
+        ExtensionLoad others = extensions ? new ExtensionLoad(client, sizeBytes, random.nextLong()) : null;
         if (extensions) {
             administer(data, "destination", "set", ExtensionLoad.WITH_DELAYS, "redelivery.delays", "0, 20ms, 100ms");
-            new ExtensionLoad(client, sizeBytes, random.nextLong()).joins(load);
+            others.joins(load);
             halves.start();
         }
         load.startAndAwait();
@@ -92,7 +93,10 @@ final class KillLoop extends Rig {
             if (load.longestIdleSeconds() > 30) throw new RigException("a producer has not moved for 30 s");
             if (extensions && cycle % REDRIVE_EVERY == 0) administer(data, "message", "redrive", "DLQ", "--yes");
         }
-        if (extensions) halves.finish();
+        if (extensions) {
+            halves.finish();
+            others.checkAllWorked();
+        }
         if (waitingPerSecond > 0) checkMoved(data);
         Drain.Result drained = load.finish(quiet, figures(broker));
         running.stop(STOP_LIMIT);
@@ -109,10 +113,10 @@ final class KillLoop extends Rig {
     private void administer(Path data, String... command) throws InterruptedException {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--data", data.toString()));
-        say(
-                "larchmq %s: %s",
-                String.join(" ", command),
-                larchmq(all.toArray(String[]::new)).output().strip());
+        Shell.Result result = larchmq(all.toArray(String[]::new));
+        String words = String.join(" ", command);
+        say("larchmq %s: %s", words, result.output().strip());
+        if (!result.isOk()) failed("larchmq %s ended with %d", words, result.exitCode());
     }
 
     /** The first messages wait still, so the log has lost its beginning only if they were moved. */

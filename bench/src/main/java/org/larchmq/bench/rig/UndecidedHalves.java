@@ -75,6 +75,7 @@ final class UndecidedHalves {
     static Histogram waits(int port, int seconds) throws IOException, InterruptedException {
         try (Pings pings = new Pings(port)) {
             TimeUnit.SECONDS.sleep(seconds);
+            if (!pings.trouble().isEmpty()) throw new RigException(pings.trouble());
             return pings.takeRoundTrips();
         }
     }
@@ -90,7 +91,7 @@ final class UndecidedHalves {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
         long peak = 0;
         while (churn.sentBytes() < 4 * limitBytes && System.nanoTime() < until) {
-            Thread.sleep(500);
+            Thread.sleep(100);
             peak = Math.max(peak, Space.bytesOf(log));
         }
         churn.stop();
