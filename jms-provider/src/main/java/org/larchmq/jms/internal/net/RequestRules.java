@@ -11,6 +11,7 @@ import org.larchmq.wire.FrameType;
 final class RequestRules {
     private static final int DRAIN_FLAGS = FrameType.HEADER_BYTES + Integer.BYTES + Integer.BYTES;
     private static final int OPEN_NAME_LENGTH = FrameType.HEADER_BYTES + Integer.BYTES + Byte.BYTES;
+    private static final int PRODUCER_BYTES = FrameType.HEADER_BYTES + Integer.BYTES;
 
     private RequestRules() {}
 
@@ -25,8 +26,7 @@ final class RequestRules {
             case DRAIN -> bytes[at + DRAIN_FLAGS] != 0; // takes credit back; otherwise it only asks
             case OPEN_DESTINATION -> isZero(bytes, at + OPEN_NAME_LENGTH); // makes a temporary one
             case ADMIN, BROWSE, TRANSACTION_OUTCOME, XA_RECOVER -> false; // ask, and can be asked again
-            case HALF_DECIDE -> false; // can be said again, and the broker asks
-            case PRODUCER -> false; // stands before TRANSACTION_OUTCOME, which names it
+            case HALF_PREPARE, HALF_DECIDE -> false; // can be said again, and the broker asks
             default -> true;
         };
     }
@@ -36,15 +36,17 @@ final class RequestRules {
         return type == FrameType.CREATE_CONSUMER || type == FrameType.HALF_LISTEN;
     }
 
-    /** The type of the request's first frame. */
+    /** The type of the request's first frame, not counting the declaration of its producer. */
     static FrameType type(ByteWriter out, int at) {
-        return FrameType.of(out.array()[at + FrameType.HEADER_BYTES - 1]);
+        FrameType first = FrameType.of(out.array()[at + FrameType.HEADER_BYTES - 1]);
+        return first == FrameType.PRODUCER ? type(out, at + PRODUCER_BYTES) : first;
     }
 
     /** The option of the URL that bounds a request. */
     static String option(FrameType type) {
         return switch (type) {
             case COMMIT, XA_START, XA_END, XA_PREPARE, XA_COMMIT, XA_ROLLBACK, XA_FORGET, XA_RECOVER -> "sendTimeout";
+            case HALF_PREPARE, HALF_DECIDE -> "sendTimeout";
             case CLOSE, CLOSE_CONSUMER -> "closeTimeout";
             default -> "requestTimeout";
         };
