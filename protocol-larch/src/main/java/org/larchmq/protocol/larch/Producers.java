@@ -29,7 +29,8 @@ final class Producers {
      * @throws ProtocolException LIMIT_REACHED
      */
     void declare(int index) {
-        if (idByIndex.size() >= LIMIT && !idByIndex.containsKey(index)) {
+        if (idByIndex.containsKey(index)) return; // each half message repeats it, and the id costs a SHA-256
+        if (idByIndex.size() >= LIMIT) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     "a connection has " + LIMIT + " producers; close those that are not needed any more");
