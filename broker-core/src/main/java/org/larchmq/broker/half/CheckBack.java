@@ -11,6 +11,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfChecked;
 import org.larchmq.broker.journal.HalfEntry.HalfOutcome;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.loop.Alarm;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
@@ -29,6 +30,9 @@ import org.larchmq.store.io.StoreException;
  */
 final class CheckBack {
     private static final int LOOKS_PER_STEP = 64;
+    /** So many messages of a half count as another look. */
+    private static final int MESSAGES_PER_LOOK = 8;
+
     private static final long LONGEST_WAIT_MILLIS = 500;
     /** The time between two questions doubles so many times. */
     private static final int DOUBLINGS = 6;
@@ -43,8 +47,7 @@ final class CheckBack {
     private final Listeners listeners;
     private final Deciding deciding;
     private final IntPredicate isOpen;
-    private boolean timerRuns;
-    private long timerEndsMillis;
+    private final Alarm alarm;
     private long putOff;
 
     /** @param isOpen whether a session of this number is open */
@@ -55,6 +58,7 @@ final class CheckBack {
         this.listeners = listeners;
         this.deciding = deciding;
         this.isOpen = isOpen;
+        this.alarm = new Alarm(shard.loop(), shard.clock()::nanoTime, 1, this::look);
     }
 
     private long now() {
@@ -64,20 +68,10 @@ final class CheckBack {
     /** To be called when a half may be due earlier than those before. */
     void start() {
         long due = halves.nextDueMillis();
-        if (due != Long.MAX_VALUE) wakeIn(Math.max(0, Math.min(LONGEST_WAIT_MILLIS, due - now())));
+        if (due != Long.MAX_VALUE) alarm.ringWithin(Math.max(1, Math.min(LONGEST_WAIT_MILLIS, due - now())));
     }
 
-    private void wakeIn(long millis) {
-        long ends = shard.clock().nanoTime() / 1_000_000 + millis;
-        if (timerRuns && timerEndsMillis <= ends) return;
-        timerRuns = true;
-        timerEndsMillis = ends;
-        shard.loop().executeLater(() -> look(ends), Math.max(1, millis));
-    }
-
-    private void look(long timer) {
-        if (timer != timerEndsMillis) return; // an earlier one has run
-        timerRuns = false;
+    private void look() {
         CommitCycle cycle = shard.cycle();
         if (cycle.isEnding()) return;
         try {
@@ -85,10 +79,11 @@ final class CheckBack {
                 Half half = halves.due(now());
                 if (half == null) break;
                 look(half);
+                left -= half.count() / MESSAGES_PER_LOOK;
             }
             start();
         } catch (StoreException e) {
-            if (e.error().isPassing()) wakeIn(LONGEST_WAIT_MILLIS); // nothing has changed; space may come
+            if (e.error().isPassing()) alarm.ringWithin(LONGEST_WAIT_MILLIS); // nothing has changed; space may come
             else cycle.fail(e);
         } catch (RuntimeException e) {
             cycle.fail(e);
