@@ -253,7 +253,7 @@ public final class HalfMessages implements StatePart {
     /** Whether a message still waits where it was. */
     public boolean contains(StoredHalf message) {
         int slot = slotOf(message.producerId, message.sequence);
-        return slot != SlotIndex.NONE && rows.get(slot).physicalOffset() == message.physicalOffset;
+        return slot != SlotIndex.NONE && rows.physicalOffset(slot) == message.physicalOffset;
     }
 
     /** Shows all messages; not for millions of them at once. */
@@ -263,13 +263,10 @@ public final class HalfMessages implements StatePart {
 
     /** Shows some messages to a count. Returns what to go on with, or -1. */
     int count(int from, SpaceCount count) {
-        if (from < rows.blocks()) {
-            rows.forEach(from, slot -> {
-                HalfMessage message = rows.get(slot);
-                count.half(message.physicalOffset(), message.entryBytes());
-            });
-        }
-        return from + 1 < rows.blocks() ? from + 1 : -1;
+        int next = from;
+        int left = HalfRows.ROWS;
+        while (left > 0 && next < rows.blocks()) left -= 1 + rows.count(next++, count);
+        return next < rows.blocks() ? next : -1;
     }
 
     // ---- soft: what no entry says

@@ -36,6 +36,8 @@ final class HalfRows {
     private static final class Block {
         final ByteBuffer rows;
         int size;
+        /** What its messages take in the log. */
+        long logBytes;
         /** No message of the block is before this place in the log; it may be too small. */
         long oldest = Long.MAX_VALUE;
 
@@ -75,6 +77,7 @@ final class HalfRows {
         Block block = blocks.get(number);
         message.write(block.rows, at(slot));
         block.size++;
+        block.logBytes += logBytes(slot);
         size++;
         block.oldest = Math.min(block.oldest, message.physicalOffset());
         dropped.clear(number);
@@ -87,6 +90,7 @@ final class HalfRows {
         Block block = blocks.get(number);
         if (block.rows.getLong(at(slot) + HalfMessage.PHYSICAL_OFFSET) == block.oldest) block.isOldestGone = true;
         block.rows.putShort(at(slot) + HalfMessage.COUNT, (short) 0);
+        block.logBytes -= logBytes(slot);
         used.clear(slot);
         mayBeFree = Math.min(mayBeFree, slot);
         size--;
@@ -104,6 +108,14 @@ final class HalfRows {
 
     boolean isIt(int slot, long producerId, long sequence) {
         return HalfMessage.isIt(rows(slot), at(slot), producerId, sequence);
+    }
+
+    long physicalOffset(int slot) {
+        return rows(slot).getLong(at(slot) + HalfMessage.PHYSICAL_OFFSET);
+    }
+
+    private long logBytes(int slot) {
+        return SpaceCount.aligned(rows(slot).getInt(at(slot) + HalfMessage.ENTRY_BYTES));
     }
 
     long checkAtMillis(int slot) {
@@ -129,6 +141,7 @@ final class HalfRows {
         int at = at(slot);
         if (block.rows.getLong(at + HalfMessage.PHYSICAL_OFFSET) == block.oldest) block.isOldestGone = true;
         block.rows.putLong(at + HalfMessage.PHYSICAL_OFFSET, physicalOffset);
+        block.logBytes += SpaceCount.aligned(entryBytes) - logBytes(slot);
         block.rows.putInt(at + HalfMessage.ENTRY_BYTES, entryBytes);
         changed.set(slot / ROWS);
     }
@@ -154,6 +167,18 @@ final class HalfRows {
         for (int slot = used.nextSetBit(block * ROWS); slot >= 0 && slot < end; slot = used.nextSetBit(slot + 1)) {
             slots.accept(slot);
         }
+    }
+
+    /** Shows a block to a count, by its sum if possible, since relocation counts often. Returns how many rows were read. */
+    int count(int number, SpaceCount count) {
+        Block block = blocks.get(number);
+        if (block == null) return 0;
+        if (!count.isBefore(block.oldest)) {
+            count.halves(block.size, block.logBytes, block.oldest);
+            return 0;
+        }
+        forEach(number, slot -> count.halves(1, logBytes(slot), physicalOffset(slot)));
+        return block.size;
     }
 
     /**
@@ -194,8 +219,7 @@ final class HalfRows {
             if (looks-- == 0) return found;
             if (findOldest(number) >= physicalOffset) continue;
             forEach(number, slot -> {
-                HalfMessage message = get(slot);
-                if (found.size() < most && message.physicalOffset() < physicalOffset) found.add(message);
+                if (found.size() < most && physicalOffset(slot) < physicalOffset) found.add(get(slot));
             });
             return found;
         }
@@ -228,6 +252,7 @@ final class HalfRows {
             if (block.rows.getShort(at(slot) + HalfMessage.COUNT) == 0) continue;
             used.set(slot);
             block.size++;
+            block.logBytes += logBytes(slot);
             size++;
             sentBy(slot, 0);
             slots.accept(slot);

@@ -149,9 +149,15 @@ public final class SpaceCount {
         return true;
     }
 
-    void half(long physicalOffset, int entryBytes) {
-        long size = logBytes(physicalOffset, entryBytes);
-        add(halves, size);
+    /** Whether a message at this offset belongs to {@link #bytesBefore}. */
+    boolean isBefore(long physicalOffset) {
+        return physicalOffset < before;
+    }
+
+    /** Counts half messages as if all were at one offset. They are never large, so their entries are all that they take. */
+    void halves(int messages, long size, long physicalOffset) {
+        halves[0] += messages;
+        halves[1] += size;
         add(size, physicalOffset);
     }
 
