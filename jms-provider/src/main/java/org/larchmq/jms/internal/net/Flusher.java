@@ -15,9 +15,7 @@ public final class Flusher {
     /** The time between two looks at the watches, and so the longest delay until the thread notices something due. */
     public static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(800);
 
-    private static final long SHORTEST_PARK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
-    /** Looks without work after which the thread sleeps. Few, since each costs as much as waking it, for every connection. */
-    private static final int IDLE_LOOKS = 4;
+    private static final Poller POLLER = new Poller("larchmq-flush-poller", LOOK_NANOS);
     /** The time between two writes while frames come in a dense stream. */
     private static final long GATHER_NANOS = TimeUnit.MICROSECONDS.toNanos(400);
     /** A stream is dense while its frames follow each other within this time, on average. */
@@ -27,10 +25,10 @@ public final class Flusher {
     private final String name;
     private final Clock clock;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    private final Poller.Registration polling;
     private volatile Thread thread;
     private volatile boolean parked;
-    private volatile boolean looking;
-    private volatile boolean activatedSinceLook;
+    private volatile boolean isWatchDue;
     private volatile boolean stopped;
     private volatile boolean woken;
     private volatile boolean gathering;
@@ -41,24 +39,22 @@ public final class Flusher {
     private long askedBeforeNanos;
 
     /** Has something to do at a certain time. */
-    @FunctionalInterface
     public interface Watch {
-        /** The result of {@link #doDue} when nothing is pending. */
-        long NOTHING = Long.MAX_VALUE;
+        /** The result of {@link #nanosUntilDue} when nothing is pending. */
+        long NOTHING = Poller.NOTHING;
 
-        /**
-         * Does what is due. The flusher's thread calls this when the time is over that the last call returned, and
-         * every {@link Flusher#LOOK_NANOS} while any watch has something pending.
-         *
-         * @return nanoseconds until the next work is due, or {@link #NOTHING}
-         */
-        long doDue(long nowNanos);
+        /** Returns the time until work is due, or {@link #NOTHING}. Must not wait: one thread asks for all connections. */
+        long nanosUntilDue(long nowNanos);
+
+        /** Does the work, in the flusher's thread. Is called again while the work stays due. */
+        void doDue();
     }
 
     Flusher(Outbound outbound, String name, Clock clock) {
         this.clock = clock;
         this.outbound = outbound;
         this.name = name;
+        polling = POLLER.register(wasActivated -> wakeIfDue());
     }
 
     public void watch(Watch watch) {
@@ -99,12 +95,23 @@ public final class Flusher {
         askedBeforeNanos = now;
     }
 
-    /** Makes the thread look at the watches, since one has something pending. Costs little while it does so already. */
+    /** Has the watches polled, since one has something pending. Costs little while they are polled already. */
     public void activate() {
-        if (!activatedSinceLook) activatedSinceLook = true;
-        if (looking) return;
-        looking = true;
-        wake();
+        if (thread == null) start(); // the poller must not wait for that
+        polling.activate();
+    }
+
+    /** Returns nanoseconds until the next look. In the poller's thread. */
+    private long wakeIfDue() {
+        long now = clock.nanoTime();
+        long untilDue = Watch.NOTHING;
+        for (Watch watch : watches) {
+            long nanos = watch.nanosUntilDue(now);
+            if (nanos <= 0) isWatchDue = true;
+            untilDue = Math.min(untilDue, nanos <= 0 ? LOOK_NANOS : nanos);
+        }
+        if (isWatchDue) wake();
+        return untilDue;
     }
 
     private synchronized Thread start() {
@@ -118,6 +125,7 @@ public final class Flusher {
 
     synchronized void stop() {
         stopped = true;
+        polling.close();
         LockSupport.unpark(thread);
     }
 
@@ -134,44 +142,28 @@ public final class Flusher {
     }
 
     private void work() {
-        int idle = 0;
         while (!stopped) {
             woken = false;
             judgeStream();
             outbound.flush();
-            long parkNanos = LOOK_NANOS;
-            if (looking) {
-                long untilDue = look();
-                idle = untilDue == Watch.NOTHING && !activatedSinceLook ? idle + 1 : 0;
-                activatedSinceLook = false;
-                if (idle > IDLE_LOOKS) {
-                    idle = 0;
-                    looking = false;
-                    untilDue = look();
-                    if (untilDue != Watch.NOTHING) looking = true; // became pending while it was being switched off
-                }
-                parkNanos = Math.max(SHORTEST_PARK_NANOS, Math.min(LOOK_NANOS, untilDue));
-            }
-            park(parkNanos);
+            if (isWatchDue) doDue();
+            park();
         }
     }
 
-    /** Nanoseconds until the first watch has something due. */
-    private long look() {
+    private void doDue() {
+        isWatchDue = false;
         long now = clock.nanoTime();
-        long untilDue = Watch.NOTHING;
-        for (Watch watch : watches) untilDue = Math.min(untilDue, watch.doDue(now));
-        return untilDue;
+        for (Watch watch : watches) if (watch.nanosUntilDue(now) <= 0) watch.doDue();
     }
 
-    private void park(long nanos) {
+    private void park() {
         parked = true;
         if (woken || stopped || !gathering && outbound.hasPending()) {
             parked = false;
             return;
         }
-        if (gathering) LockSupport.parkNanos(this, Math.min(nanos, GATHER_NANOS));
-        else if (looking) LockSupport.parkNanos(this, nanos);
+        if (gathering) LockSupport.parkNanos(this, GATHER_NANOS);
         else LockSupport.park(this);
         parked = false;
     }

@@ -20,6 +20,8 @@ import org.larchmq.jms.internal.time.Clock;
 public final class ReadTurn {
     private static final int KEEP_WHEN_CROWDED_FRAMES = 64;
     private static final long NO_DEADLINE = Long.MAX_VALUE;
+    /** The connection's own thread reads when no thread has read for one interval of this. */
+    private static final Poller POLLER = new Poller("larchmq-read-poller", TimeUnit.MILLISECONDS.toNanos(5));
 
     private final Inbound inbound;
     private final Runnable ping;
@@ -29,22 +31,23 @@ public final class ReadTurn {
     private final AtomicBoolean taken = new AtomicBoolean(true);
     private final AtomicInteger waiting = new AtomicInteger();
     private final Thread standby;
+    private final Poller.Registration polling;
     private volatile boolean wanted;
-    private volatile boolean asleep;
+    private volatile boolean isUnattended = true;
     private volatile boolean ended;
     private volatile long turns;
     private volatile long deadlineNanos;
     private volatile boolean deadlineSet;
 
     /**
-     * @param standByNanos      the connection's own thread reads when no thread has read for this long
+     * @param lookNanos         the time between two looks at the deadline of the thread that reads
      * @param lastChanceNanos   how long the broker may take to answer a PING after a thread has waited without result
      * @param shortestWaitNanos a thread that waits for less does not read, because only the broker's bytes wake a
      *     reader
      */
-    record Patience(long standByNanos, long lastChanceNanos, long shortestWaitNanos) {
-        static final Patience USUAL = new Patience(
-                TimeUnit.MILLISECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(10));
+    record Patience(long lookNanos, long lastChanceNanos, long shortestWaitNanos) {
+        static final Patience USUAL =
+                new Patience(TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(10));
     }
 
     /**
@@ -64,6 +67,7 @@ public final class ReadTurn {
         this.onFailure = onFailure;
         this.patience = patience;
         standby = Threads.daemon(this::standBy, name + "-reader");
+        polling = POLLER.register(this::wakeIfUnattended);
     }
 
     Clock clock() {
@@ -79,6 +83,7 @@ public final class ReadTurn {
     /** Ends all reading. */
     void end() {
         ended = true;
+        polling.close();
         LockSupport.unpark(standby);
     }
 
@@ -128,7 +133,8 @@ public final class ReadTurn {
     private void release() {
         turns = turns + 1;
         taken.set(false);
-        if (asleep || waiting.get() > 0) LockSupport.unpark(standby);
+        if (waiting.get() > 0) LockSupport.unpark(standby);
+        polling.activate();
     }
 
     /** Announces that the caller waits for something that another thread must read. */
@@ -147,20 +153,22 @@ public final class ReadTurn {
         if (taken.get()) ping.run();
     }
 
+    private long wakeIfUnattended(boolean wasReleased) {
+        if (!wasReleased && !taken.get()) {
+            isUnattended = true;
+            LockSupport.unpark(standby);
+        }
+        return Poller.NOTHING; // the next release has it polled again
+    }
+
     private void standBy() {
-        long seen = 0;
         while (!ended) {
-            long now = turns;
-            boolean quiet = now == seen;
-            seen = now;
-            if ((quiet || waiting.get() > 0) && tryTake()) {
-                readWhileNeeded();
-                LockSupport.parkNanos(this, patience.standByNanos());
-            } else if (quiet) {
-                sleepUntilReleased();
-            } else {
-                LockSupport.parkNanos(this, patience.standByNanos());
-            }
+            boolean isCalled = isUnattended;
+            if (isCalled) isUnattended = false;
+            long turn = turns;
+            if ((isCalled || waiting.get() > 0) && tryTake()) readWhileNeeded();
+            else if (isOverdue(turn)) giveLastChance(turn);
+            else LockSupport.parkNanos(this, nanosToSleep());
         }
     }
 
@@ -181,20 +189,13 @@ public final class ReadTurn {
         }
     }
 
-    /** Sleeps while another thread reads and nothing comes, until that thread is done or overdue. */
-    private void sleepUntilReleased() {
-        asleep = true;
-        long turn = turns;
-        if (taken.get() && !ended) {
-            if (deadlineSet) awaitDeadline(turn);
-            else LockSupport.parkNanos(this, patience.lastChanceNanos());
-        }
-        asleep = false;
+    /** A thread that begins to read wakes nobody, so its deadline is found by a later look. */
+    private long nanosToSleep() {
+        long untilDeadline = deadlineSet ? deadlineNanos - clock.nanoTime() : NO_DEADLINE;
+        return Math.min(patience.lookNanos(), untilDeadline);
     }
 
-    private void awaitDeadline(long turn) {
-        LockSupport.parkNanos(this, Math.max(1, deadlineNanos - clock.nanoTime()));
-        if (!isOverdue(turn)) return;
+    private void giveLastChance(long turn) {
         ping.run();
         long end = clock.nanoTime() + patience.lastChanceNanos();
         while (isOverdue(turn) && end - clock.nanoTime() > 0) {

@@ -172,19 +172,21 @@ public final class Acknowledger implements Flusher.Watch {
         }
     }
 
+    @Override
+    public long nanosUntilDue(long nowNanos) {
+        return pending.nanosUntilDue(nowNanos);
+    }
+
     /** Sends what a slow listener would otherwise hold up. */
     @Override
-    public long doDue(long nowNanos) {
-        long untilDue = pending.nanosUntilDue(nowNanos);
-        if (untilDue > 0) return untilDue; // NOTHING is positive too
-        if (!flushing.tryLock()) return Flusher.LOOK_NANOS / 4; // another thread is about to flush
+    public void doDue() {
+        if (!flushing.tryLock()) return; // another thread is about to flush
         try {
             flush();
-        } catch (JMSException e) {
-            return NOTHING; // the connection is lost, which every caller learns by itself
+        } catch (JMSException lost) {
+            // every caller learns by itself that the connection is lost
         } finally {
             flushing.unlock();
         }
-        return NOTHING;
     }
 }

@@ -42,7 +42,9 @@ class ReadTurnTest {
     private void start(long lastChanceNanos, Runnable onPing) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             client = new Socket(server.getInetAddress(), server.getLocalPort());
-            broker = server.accept().getOutputStream();
+            Socket accepted = server.accept();
+            accepted.setTcpNoDelay(true);
+            broker = accepted.getOutputStream();
         }
         FrameReader frames = new FrameReader(client.getInputStream(), 1 << 20);
         Outbound outbound = new Outbound(
@@ -60,7 +62,7 @@ class ReadTurnTest {
                     onPing.run();
                 },
                 this::fail,
-                new ReadTurn.Patience(TimeUnit.MILLISECONDS.toNanos(2), lastChanceNanos, 0),
+                new ReadTurn.Patience(SOON, lastChanceNanos, 0),
                 Clock.SYSTEM,
                 "test");
         turn.start();

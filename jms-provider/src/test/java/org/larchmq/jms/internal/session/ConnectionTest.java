@@ -340,7 +340,7 @@ class ConnectionTest {
             me.setContextClassLoader(before);
         }
         assertThat(Thread.getAllStackTraces().keySet())
-                .filteredOn(thread -> thread.getName().matches("larchmq-(timer|.*-(reader|flusher|reconnect))"))
+                .filteredOn(thread -> thread.getName().matches("larchmq-(timer|.*-(reader|flusher|poller|reconnect))"))
                 .isNotEmpty()
                 .allMatch(thread -> thread.getContextClassLoader() == null);
     }
