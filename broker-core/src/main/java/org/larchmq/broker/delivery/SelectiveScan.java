@@ -1,5 +1,7 @@
 package org.larchmq.broker.delivery;
 
+import static org.larchmq.broker.delivery.Companions.end;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -323,6 +325,7 @@ final class SelectiveScan {
         for (int i = -1; i < companions.size(); i++) {
             Pickers candidates = i < 0 ? pickers : companions.get(i);
             if (!candidates.selector().mayMatchTag(tagHash)) continue;
+            if (candidates.selector().asksOnlyForTags()) return true; // collisions are found when it is offered
             if (dispatcher.isWorkUsedUp()) return false; // it is reserved when its turn comes
             if (!loaded && !feed.handOver().load(lane, offset, false)) {
                 nobodyGets(lane.priority(), offset, false);
@@ -337,10 +340,6 @@ final class SelectiveScan {
 
     private Handout handout(int priority, boolean inMemory) {
         return feed.handouts().of(priority, inMemory);
-    }
-
-    private static long end(Lane lane, boolean inMemory) {
-        return Companions.end(lane, inMemory);
     }
 
     // ---- one message

@@ -41,6 +41,7 @@ public final class Selector {
     private final byte[][] names;
     private final int registers;
     private final int[] tagHashes;
+    private final boolean asksOnlyForTags;
 
     Selector(String text, Expression condition, byte[][] names, int registers) {
         this.text = text;
@@ -48,6 +49,7 @@ public final class Selector {
         this.names = names;
         this.registers = registers;
         this.tagHashes = TagHashes.requiredBy(condition);
+        this.asksOnlyForTags = TagHashes.asksOnlyForTags(condition);
     }
 
     /**
@@ -94,6 +96,11 @@ public final class Selector {
     /** Whether {@link #mayMatchTag} can ever be false. */
     public boolean requiresTag() {
         return tagHashes != null;
+    }
+
+    /** Whether every message that passes {@link #mayMatchTag} matches, unless two tags have one hash. */
+    public boolean asksOnlyForTags() {
+        return asksOnlyForTags;
     }
 
     /** The tag hashes of which a matching message has one, ascending; empty when {@link #requiresTag} is false. */

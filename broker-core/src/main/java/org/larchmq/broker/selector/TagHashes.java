@@ -22,6 +22,12 @@ final class TagHashes {
         return null;
     }
 
+    /** Whether the condition asks for some tags and for nothing else. */
+    static boolean asksOnlyForTags(Expression condition) {
+        if (condition instanceof Or or) return Arrays.stream(or.terms).allMatch(TagHashes::asksOnlyForTags);
+        return !(condition instanceof And) && requiredBy(condition) != null;
+    }
+
     private static int[] ofComparison(Comparison comparison) {
         boolean isEquality = comparison.operator == Comparison.EQUAL && isTag(comparison.left);
         if (!isEquality || comparison.constant == null || comparison.constant.kind != Value.STRING) return null;

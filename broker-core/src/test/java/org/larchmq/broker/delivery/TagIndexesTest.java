@@ -93,4 +93,12 @@ class TagIndexesTest extends OrdersQueue {
         losePower();
         assertGot(askFor("red"), 2 * DEEP + 1);
     }
+
+    @Test
+    void aMessageReservedForACollidingTagStaysForItsOwnConsumer() {
+        assertThat("Aa").hasSameHashCodeAs("BB");
+        for (String tag : List.of("Aa", "BB", "Aa")) send(message().tag(tag));
+        assertThat(askFor("Aa").gotWithCounts()).containsExactly("1x1", "3x1");
+        assertThat(askFor("BB").gotWithCounts()).containsExactly("2x1");
+    }
 }

@@ -82,4 +82,18 @@ class TagHashesTest {
     void otherSelectorsNeedNone(String text) {
         assertThat(Selector.parse(text).requiresTag()).isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "JMS_LARCH_TAG = 'a' | true",
+                "JMS_LARCH_TAG = 'a' OR JMS_LARCH_TAG IN ('b', 'c') | true",
+                "JMS_LARCH_TAG = 'a' AND n > 1 | false",
+                "JMS_LARCH_TAG = 'a' OR JMS_LARCH_TAG = 'b' AND n > 1 | false",
+                "JMS_LARCH_TAG NOT IN ('a') | false"
+            })
+    void aSelectorSaysWhetherItAsksOnlyForTags(String text, boolean expected) {
+        assertThat(Selector.parse(text).asksOnlyForTags()).isEqualTo(expected);
+    }
 }
