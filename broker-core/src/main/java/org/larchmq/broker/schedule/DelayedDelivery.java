@@ -17,6 +17,10 @@ import org.larchmq.store.io.StoreException;
  */
 public final class DelayedDelivery {
     private static final int MOST_PER_ENTRY = 256;
+    private static final int LEAST_OF_BURST = 32;
+    /** A burst gets a message for so much time since its last entry, so that a busy loop does not starve it. */
+    private static final long NANOS_PER_MESSAGE = 20_000;
+
     private static final long LONGEST_WAIT_MILLIS = 500;
 
     private final ShardState state;
@@ -24,6 +28,8 @@ public final class DelayedDelivery {
     private final Clock clock;
     private final Alarm alarm;
     private final CommitCycle cycle;
+    private long lastDueMillis = Long.MIN_VALUE;
+    private long lastEntryNanos;
 
     public DelayedDelivery(Foundation shard) {
         this.state = shard.state();
@@ -42,12 +48,21 @@ public final class DelayedDelivery {
         alarm.ringWithin(due <= now ? 0 : Math.min(LONGEST_WAIT_MILLIS, due - now));
     }
 
+    /** Entries are small in a burst, when many messages have one delivery time, because other clients wait behind each. */
+    private int entrySize() {
+        if (state.schedule().nextDueMillis() != lastDueMillis) return MOST_PER_ENTRY;
+        long earned = (clock.nanoTime() - lastEntryNanos) / NANOS_PER_MESSAGE;
+        return (int) Math.max(LEAST_OF_BURST, Math.min(MOST_PER_ENTRY, earned));
+    }
+
     private void look() {
         if (cycle.isEnding()) return;
         try {
-            DueMessages due = state.schedule().due(clock.currentTimeMillis(), MOST_PER_ENTRY);
+            DueMessages due = state.schedule().due(clock.currentTimeMillis(), entrySize());
             if (due.size() > 0) {
+                lastDueMillis = state.schedule().nextDueMillis();
                 journal.append(new DelayDue(due));
+                lastEntryNanos = clock.nanoTime();
                 cycle.schedule();
             }
             if (state.schedule().tidy()) alarm.ringWithin(0);

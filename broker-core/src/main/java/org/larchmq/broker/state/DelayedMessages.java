@@ -226,12 +226,13 @@ final class DelayedMessages {
     private void writeRun() {
         int number = 0;
         while (number < runs.size() && runs.get(number) != null) number++;
-        DelayedRun run = DelayedRun.write(pages, number, recent.inOrder());
+        List<DelayedMessage> inOrder = new ArrayList<>(recent.inOrder());
+        DelayedRun run = DelayedRun.write(pages, number, inOrder);
         if (number == runs.size()) runs.add(null);
         runs.set(number, run);
         dropped.clear(number);
         int index = 0;
-        for (DelayedMessage message : recent.inOrder()) byId.add(DelayedIndex.slot(number, index++), message);
+        for (DelayedMessage message : inOrder) byId.add(DelayedIndex.slot(number, index++), message);
         begin(run);
         recent.clear();
     }

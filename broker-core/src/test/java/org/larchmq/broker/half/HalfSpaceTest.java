@@ -24,8 +24,11 @@ class HalfSpaceTest {
     }
 
     private void assertSumsAgreeWithRows(long messages) {
-        assertThat(countBefore(0).result()).isEqualTo(countBefore(Long.MAX_VALUE).result());
-        assertThat(countBefore(0).result().holders()).extracting(Holder::messages).containsExactly(messages);
+        assertThat(countBefore(0).result())
+                .isEqualTo(countBefore(Long.MAX_VALUE).result());
+        assertThat(countBefore(0).result().holders())
+                .extracting(Holder::messages)
+                .containsExactly(messages);
     }
 
     @Test

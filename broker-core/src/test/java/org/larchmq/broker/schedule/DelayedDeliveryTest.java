@@ -329,4 +329,35 @@ class DelayedDeliveryTest {
         for (int i = 0; i < 10; i++) broker.advance(500);
         assertThat(broker.shard.state().schedule().size()).isZero();
     }
+
+    /** Lets 2,000 messages come due at once, and returns how many each entry has. */
+    private List<Integer> entriesOfDueMessages(int perMillisecond, long millisPerTask) {
+        for (int i = 0; i < 2_000; i++) send(i + 1, 1_000 + i / perMillisecond);
+        broker.run();
+        broker.loop.advance(2_000);
+        List<Integer> entries = new ArrayList<>();
+        for (int left = 2_000; broker.loop.runOne(); clock.advanceMillis(millisPerTask)) {
+            int taken = left - broker.shard.state().schedule().size();
+            if (taken > 0) entries.add(taken);
+            left -= taken;
+        }
+        return entries;
+    }
+
+    @Test
+    void aBurstComesDueInSmallEntriesAndInOrder() {
+        consume();
+        assertThat(entriesOfDueMessages(2_000, 0)).startsWith(256, 32, 32);
+        assertThat(delivered()).hasSize(2_000).isSorted();
+    }
+
+    @Test
+    void aBurstGetsFullEntriesOnABusyLoop() {
+        assertThat(entriesOfDueMessages(2_000, 10)).startsWith(256, 256, 256);
+    }
+
+    @Test
+    void aDenseStreamThatIsLateGetsFullEntries() {
+        assertThat(entriesOfDueMessages(200, 0)).startsWith(256, 256, 256);
+    }
 }
