@@ -155,7 +155,7 @@ public final class CleanStop {
             if (overflow == null) {
                 overflow = new OverflowRows(journal, places, this::together, destination, lane, message.loggedBefore());
             }
-            if (!log.acceptsMessages()) {
+            if (!makeRoom()) {
                 lost++;
                 continue;
             }
@@ -172,6 +172,14 @@ public final class CleanStop {
         }
         if (lane.logged().endOffset() > rowsBefore) moveRest(overflow);
         return lost;
+    }
+
+    /** Returns whether the log accepts messages. A stop cannot wait until deleted segments are freed in slices. */
+    private boolean makeRoom() {
+        while (!log.acceptsMessages()) {
+            if (!log.freeDeletedIfFull()) return false;
+        }
+        return true;
     }
 
     private void store(Destination destination, Lane lane, long offset, MemoryQueue.Message message) {

@@ -47,7 +47,7 @@ final class SegmentDeletion {
         if (deleted.size() == 0) return reached;
         isSpaceShort = log.spacePressure() > 0;
         // on a full disk, relocation needs the room of one segment before it empties the next
-        if (!log.acceptsMessages()) deleted.freeFile();
+        log.freeDeletedIfFull();
         if (!isFreeing) freeNext();
         return reached;
     }

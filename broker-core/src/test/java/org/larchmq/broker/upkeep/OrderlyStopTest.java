@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.message.DestinationKind;
@@ -39,6 +40,35 @@ class OrderlyStopTest {
         sendNonPersistent(broker);
         disk.capacity(disk.totalBytes() - disk.usableBytes());
         assertThat(broker.stop()).isFalse();
+    }
+
+    @Test
+    void aStopUsesTheSpaceOfDeletedSegmentsThatAreStillOpen() {
+        long segmentBytes = 8 << 20;
+        var store = new BrokerSettings.Store(
+                BrokerSettings.Flush.SYNC, 100, segmentBytes, 1 << 20, 1 << 20, 10_000, 1 << 30, 0);
+        SimulatedBroker broker = new SimulatedBroker(disk, clock, false, SimulatedBroker.SETTINGS.with(store));
+        CommitLog log = broker.shard.log();
+        sendAndConsumeUpTo(broker, segmentBytes);
+        sendNonPersistent(broker);
+        disk.capacity(disk.heldBytes() + (2 << 20));
+        log.deleteSegmentsBefore(segmentBytes);
+        assertThat(log.deletedSegments().size()).isOne();
+
+        assertThat(broker.stop()).isTrue();
+
+        assertThat(receivedAfterTheStop(disk)).hasSize(MESSAGES);
+    }
+
+    private static void sendAndConsumeUpTo(SimulatedBroker broker, long physicalOffset) {
+        SimulatedClient client = broker.connect();
+        int bulk = client.queue("bulk");
+        client.onDelivery = delivery -> client.acknowledge(true, reply -> {}, new long[] {1, delivery.sequence(), 1});
+        client.consume(1, DestinationKind.QUEUE, "bulk", "", MESSAGES, reply -> {});
+        for (int i = 0; i <= physicalOffset / 60_000; i++) {
+            client.send(bulk, SimulatedClient.message(8, i, new byte[60_000], true, 4, 0), code -> {});
+            broker.run();
+        }
     }
 
     /** The older messages are in memory, the younger ones in the log; the stop has room for only some of the older ones. */

@@ -11,6 +11,7 @@ import org.larchmq.broker.commit.SimulatedLoop;
 import org.larchmq.broker.journal.MessageEntry.LargePart;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.store.io.DiskWrapper;
 import org.larchmq.store.io.MemoryDisk;
 import org.larchmq.store.io.RecordingDisk;
 import org.larchmq.store.io.SimulatedClock;
@@ -27,7 +28,13 @@ class SegmentDeletionTest {
 
     private final SimulatedClock clock = new SimulatedClock();
     private final SimulatedLoop loop = new SimulatedLoop(clock);
-    private final RecordingDisk disk = new RecordingDisk(new MemoryDisk(4 * END));
+    private boolean isFull;
+    private final RecordingDisk disk = new RecordingDisk(new DiskWrapper(new MemoryDisk(4 * END), file -> file) {
+        @Override
+        public long usableBytes() {
+            return isFull ? 0 : super.usableBytes();
+        }
+    });
     private final RecoveredStore store = OpenStore.on(disk, clock, SimulatedBroker.SETTINGS.with(SETTINGS));
     private final CommitLog log = store.log();
     private final ArrayDeque<Runnable> beside = new ArrayDeque<>();
@@ -91,12 +98,25 @@ class SegmentDeletionTest {
     @Test
     void aFullDiskGetsOneSegmentAtOnceAndNoRest() {
         disk.before("truncate", () -> clock.advanceMillis(20));
-        log.heedPressure(() -> CommitLog.REFUSING);
+        isFull = true;
+        clock.advanceMillis(100); // the disk is asked again
 
         deletion.stepTowards(5 * SEGMENT_BYTES);
 
         assertThat(unfreed()).isEqualTo(2);
         assertThat(free()).isEqualTo(4);
+    }
+
+    /** Followers delete only what their leader has deleted, so it does not rest either. */
+    @Test
+    void aLeaderWhoseFollowersAreFullFreesNothingOnItsLoop() {
+        disk.before("truncate", () -> clock.advanceMillis(20));
+        log.heedPressure(() -> CommitLog.REFUSING);
+
+        deletion.stepTowards(5 * SEGMENT_BYTES);
+
+        assertThat(unfreed()).isEqualTo(3);
+        assertThat(free()).isEqualTo(6);
     }
 
     @Test

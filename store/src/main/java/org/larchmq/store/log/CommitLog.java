@@ -12,8 +12,7 @@ import org.larchmq.store.io.StoreException;
 
 /**
  * Keeps the log of one shard: entries in segment files, addressed by physicalOffset. {@link #begin} and {@link #end}
- * build an entry in memory, {@link #write} hands all of them to the operating system, {@link #force} makes them
- * durable.
+ * build an entry in memory, {@link #write} hands all to the operating system, {@link #force} makes them durable.
  *
  * <p>One owner thread calls everything; {@link #force}, {@link #writtenOffset} and {@link #flushedOffset} may be called
  * by one other thread at the same time. After a failed write or flush, on whatever thread and for whatever purpose, the
@@ -321,9 +320,8 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Appends and writes an entry that says how far the log was flushed, so that damage in the last flushed entry is
-     * not taken for a torn tail. To be called when the owner is idle; does nothing when there is nothing new to say or
-     * no space, and on a replica, which has another proof.
+     * Writes an entry that says how far the log was flushed, so that damage before it is not taken for a torn tail.
+     * Call it when idle. Does nothing without news or space, nor on a replica, which has another proof.
      *
      * @throws StoreException FLUSH_FAILED, IO_ERROR, STOPPED
      */
@@ -362,6 +360,11 @@ public final class CommitLog implements AutoCloseable {
         return files.deleted();
     }
 
+    /** Frees one deleted segment now if this log's own disk is full; returns whether it did. Slow if it does. */
+    public boolean freeDeletedIfFull() {
+        return space.freeDeletedIfFull(endOffset());
+    }
+
     /** Writes, flushes and marks the log as closed cleanly, unless it failed before. Force must not be running. */
     @Override
     public void close() {
@@ -378,6 +381,7 @@ public final class CommitLog implements AutoCloseable {
     private void closeCleanly() {
         write();
         force();
+        files.deleted().freeAll(); // the marker may need their space
         markFlushed();
         force();
         new CloseMarker(endOffset(), heads.isComplete()).writeIfRoom(disk, directory);
@@ -386,11 +390,7 @@ public final class CommitLog implements AutoCloseable {
     /** Owner only: {@link #force} may run beside an application. */
     private void checkApplied() {
         checkUsable();
-        if (!applying) return;
-        throw failure.stopped(
-                "an entry was appended that could not be applied to the state; it is not written, and nothing of its batch is"
-                        + " confirmed",
-                null);
+        if (applying) throw failure.notApplied();
     }
 
     private void checkUsable() {

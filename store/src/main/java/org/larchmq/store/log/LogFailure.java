@@ -53,4 +53,12 @@ final class LogFailure {
                 + " with a header of " + EntryFormat.HEADER_BYTES;
         throw new StoreException(StoreError.ENTRY_TOO_LARGE, log, StoreException.NO_OFFSET, detail, null);
     }
+
+    /** The refusal after an entry whose application has failed. */
+    StoreException notApplied() {
+        return stopped(
+                "an entry was appended that could not be applied to the state; it is not written, and nothing of its batch is"
+                        + " confirmed",
+                null);
+    }
 }

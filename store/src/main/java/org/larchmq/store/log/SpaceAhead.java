@@ -176,6 +176,14 @@ final class SpaceAhead {
         return aheadBytes() >= settings.appendReserveBytes();
     }
 
+    /** Frees the oldest deleted segment if the disk is full; returns whether it did. */
+    boolean freeDeletedIfFull(long endOffset) {
+        if (files.deleted().size() == 0 || acceptsMessages(endOffset)) return false;
+        files.deleted().freeFile();
+        usableBytes = disk.usableBytes();
+        return true;
+    }
+
     /** The free bytes of the disk when it was last asked. */
     long usableBytes() {
         return usableBytes;

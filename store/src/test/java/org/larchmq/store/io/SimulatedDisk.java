@@ -3,6 +3,7 @@ package org.larchmq.store.io;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,16 @@ import java.util.function.Consumer;
 /**
  * A disk in memory that keeps apart what was written and what is durable. A power loss keeps any 512-byte sectors of the
  * writes that were not forced, and any of the creations, deletions and renames that were not synced. A flush that fails says
- * so once and forgets what it should have flushed. Deterministic from its seed. Single-threaded.
+ * so once and forgets what it should have flushed. A deleted file takes its space until it is closed.
+ * Deterministic from its seed. Single-threaded.
  */
 public final class SimulatedDisk implements Disk {
     private final Random random;
     private final Map<String, SimulatedFile> names = new TreeMap<>();
     private Map<String, SimulatedFile> durableNames = new TreeMap<>();
     private List<NameChange> pendingNames = new ArrayList<>();
+    private final Map<SimulatedFile, Integer> openHandles = new HashMap<>();
+    private final Set<SimulatedFile> deletedButOpen = new HashSet<>();
     private final Set<String> locks = new HashSet<>();
     private long capacityBytes = Long.MAX_VALUE / 4;
     private boolean lying;
@@ -196,7 +200,7 @@ public final class SimulatedDisk implements Disk {
         return copy;
     }
 
-    /** Bytes that all files hold together. */
+    /** Bytes that all files hold together, including deleted ones that are still open. */
     public long heldBytes() {
         return usedBytes();
     }
@@ -331,6 +335,7 @@ public final class SimulatedDisk implements Disk {
         Handle(String path, SimulatedFile file) {
             this.path = path;
             this.file = file;
+            openHandles.merge(file, 1, Integer::sum);
         }
 
         @Override
@@ -399,7 +404,9 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public void close() {
-            closed.set(true);
+            if (closed.getAndSet(true) || openHandles.merge(file, -1, Integer::sum) > 0) return;
+            openHandles.remove(file);
+            deletedButOpen.remove(file);
         }
 
         private void usable() {
@@ -447,8 +454,9 @@ public final class SimulatedDisk implements Disk {
     }
 
     private void changeName(NameChange change) {
-        if (change.removed != null) names.remove(change.removed);
-        if (change.added != null) names.put(change.added, change.file);
+        SimulatedFile removed = change.removed == null ? null : names.remove(change.removed);
+        SimulatedFile deleted = change.added == null ? removed : names.put(change.added, change.file);
+        if (openHandles.containsKey(deleted)) deletedButOpen.add(deleted);
         pendingNames.add(change);
     }
 
@@ -461,6 +469,7 @@ public final class SimulatedDisk implements Disk {
     private long usedBytes() {
         long used = 0;
         for (SimulatedFile file : names.values()) used += file.size();
+        for (SimulatedFile file : deletedButOpen) used += file.size();
         return used;
     }
 

@@ -59,6 +59,17 @@ class DeletedSegmentsTest {
     }
 
     @Test
+    void deletedSegmentsMakeRoomForTheMarkerOfACleanClose() {
+        simulated.capacity(simulated.heldBytes());
+        log.deleteSegmentsBefore(SEGMENT_BYTES);
+        assertThat(simulated.usableBytes()).isZero();
+
+        log.close();
+
+        assertThat(create(simulated.afterPowerLoss()).wasCleanlyClosed()).isTrue();
+    }
+
+    @Test
     void aPowerLossAtAnyStepLeavesOnlyWholeSegments() {
         for (int change = 1; change <= CHANGES; change++) {
             SimulatedDisk failing = simulated.copy();
