@@ -78,7 +78,9 @@ class BadInputTest {
 
     @Test
     void aSeedThatIsNotThereIsWaitedFor() {
-        members.add(new TestMember(Options.first().seeds(List.of("127.0.0.1:1"))));
+        TestMember waiting = new TestMember(Options.first().seeds(List.of("127.0.0.1:1")));
+        members.add(waiting);
+        waiting.hurryUntil("it says so", () -> log.count("LMQ507") > 0);
         log.await("No broker of cluster 'shop' answers at 127.0.0.1:1", "check --seed");
     }
 
@@ -170,7 +172,10 @@ class BadInputTest {
     @CsvSource({"60_000, ahead of", "-60_000, behind"})
     void aNewBrokerWithAWrongClockIsRefused(String aheadMillis, String how) throws Exception {
         long millis = Long.parseLong(aheadMillis.replace("_", ""));
-        assertThat(refusal(Options.joining(first()).of(3, 1 << 20, millis)))
+        TestMember wrong = new TestMember(Options.joining(first()).of(3, 1 << 20, millis));
+        members.add(wrong);
+        wrong.hurryUntil("it is sure", wrong::hasJoinedOrFailed);
+        assertThat(wrong.refusal())
                 .contains(
                         "the clock of this machine is ", " ms " + how + " that of the broker at ", "synchronise both");
     }
@@ -180,6 +185,7 @@ class BadInputTest {
         TestMember[] three = three();
         three[1].stop();
         TestMember wrong = start(three[1].options.of(3, 1 << 20, 3_000));
+        wrong.hurryUntil("it is sure", () -> log.count("LMQ506") > 0);
         log.await("The clock of this machine is more than 500 ms away", "Remedy: synchronise the clocks");
         three[0].awaitInStep(3);
         assertThat(three[0].decided("move " + wrong.id()))
@@ -256,7 +262,7 @@ class BadInputTest {
         }
 
         TestMember damaged = start(first.options.on(disk, first.port()));
-        TestMember.await(
+        damaged.hurryUntil(
                 "it decides",
                 () -> damaged.leads() || log.count("has lost the part of its log that names the replicas") > 0);
         assertThat(damaged.leads()).isFalse();

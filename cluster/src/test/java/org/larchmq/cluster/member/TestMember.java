@@ -7,12 +7,15 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +41,7 @@ import org.larchmq.tls.TlsFiles;
 /** A member of a cluster with a thread and sockets of its own, a disk in memory, and nobody to serve. */
 final class TestMember implements Front, AutoCloseable {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final int HURRIED_SECONDS = 3;
     private static final Pattern SELF = Pattern.compile("broker=(\\S+)\t.*\tid=([0-9a-f]{16})");
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -48,12 +52,14 @@ final class TestMember implements Front, AutoCloseable {
             Executors.newSingleThreadExecutor());
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private final AtomicLong looks = new AtomicLong();
+    private final Loop shardLoop = new Loop();
     private final CompletableFuture<Void> joined;
     private final Member member;
     private volatile ShardRuntime serving;
     private volatile Consumer<Standing> sendsClientsOn = standing -> {};
     private volatile int brokersNamedToClients;
     private volatile boolean letsAnyoneIn = true;
+    private boolean hasSkippedPromise;
     private boolean isClosed;
 
     /** What a test may set. */
@@ -136,7 +142,7 @@ final class TestMember implements Front, AutoCloseable {
                 extras.reach(),
                 extras.group());
         Workplace place = new Workplace(
-                options.disk(), clock, Randomness.secure(), new Loop(), threads.get(0), threads.get(1), threads.get(2));
+                options.disk(), clock, Randomness.secure(), shardLoop, threads.get(0), threads.get(1), threads.get(2));
         member = new Member(cluster, settings, place, loop, this);
         try {
             member.listen(1, 2, new Release("test", extras.featureLevel()));
@@ -157,6 +163,24 @@ final class TestMember implements Front, AutoCloseable {
         clock.skipSeconds(seconds);
     }
 
+    /** Has more than a lease pass at once, for its timers too. */
+    private void hurry() {
+        Runnable passing = () -> {
+            clock.skipSeconds(HURRIED_SECONDS);
+            shardLoop.runTimers();
+        };
+        loop.submit(passing).syncUninterruptibly();
+    }
+
+    /** Hurries until something holds that only takes time. Not for a member whose lease must last. */
+    void hurryUntil(String what, BooleanSupplier holds) {
+        await(what, () -> {
+            if (holds.getAsBoolean()) return true;
+            hurry();
+            return false;
+        });
+    }
+
     /** Changes security.anonymous, as a reload does. */
     void letAnyoneIn(boolean isWanted) {
         letsAnyoneIn = isWanted;
@@ -175,6 +199,8 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     private final class Loop implements ShardLoop {
+        private final Map<Future<?>, Runnable> timers = new ConcurrentHashMap<>();
+
         @Override
         public void execute(Runnable task) {
             loop.execute(task);
@@ -183,7 +209,16 @@ final class TestMember implements Front, AutoCloseable {
         @Override
         public void executeLater(Runnable task, long delayMillis) {
             if (delayMillis == Member.LOOK_MILLIS) looks.incrementAndGet();
-            loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            var timer = loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+            timers.keySet().removeIf(Future::isDone);
+            if (delayMillis <= TimeUnit.SECONDS.toMillis(HURRIED_SECONDS)) timers.put(timer, task);
+        }
+
+        /** Runs the short timers early. On the loop. */
+        void runTimers() {
+            Map.copyOf(timers).forEach((timer, task) -> {
+                if (timer.cancel(false)) loop.execute(task);
+            });
         }
     }
 
@@ -193,6 +228,10 @@ final class TestMember implements Front, AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    boolean hasJoinedOrFailed() {
+        return joined.isDone();
     }
 
     /** Why it could not join. */
@@ -246,8 +285,19 @@ final class TestMember implements Front, AutoCloseable {
         return self.group(2);
     }
 
+    /** Returns the status. A first broker that is the only voter is spared the lease that it waits after its start. */
+    private String status() {
+        String status = answer("status");
+        boolean waitsAlone = status.contains("\treplicas=1\t") && status.contains("\tleader=\t");
+        if (waitsAlone && options.seeds().isEmpty() && !hasSkippedPromise) {
+            hasSkippedPromise = true;
+            hurry();
+        }
+        return status;
+    }
+
     boolean leads() {
-        return answer("status").contains("answers=leader");
+        return status().contains("answers=leader");
     }
 
     /** Waits until so many of three voters are. */
@@ -257,7 +307,7 @@ final class TestMember implements Front, AutoCloseable {
 
     void awaitInStep(int inStep, int voters) {
         TestMember.await(inStep + " voters are in step", () -> {
-            String status = answer("status");
+            String status = status();
             return status.contains("replicas=" + voters) && status.split("state=in step", -1).length == inStep + 1;
         });
     }
@@ -269,7 +319,7 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     void awaitStatus(String part) {
-        await(part, () -> answer("status").contains(part));
+        await(part, () -> status().contains(part));
     }
 
     /** Gives a command until it is decided, as the command line does: a change may have to wait for the last one. */

@@ -36,7 +36,7 @@ class ClusterCommandsTest {
     private String cluster(Broker asked, String... arguments) throws Exception {
         Stream<String> command = Stream.of(Stream.of("cluster"), Stream.of(arguments), Stream.of("--seed", asked.seed))
                 .flatMap(words -> words);
-        return brokers.run(command.toArray(String[]::new));
+        return TestBrokers.runHere(command.toArray(String[]::new));
     }
 
     @Test
@@ -49,7 +49,7 @@ class ClusterCommandsTest {
                         .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
                         .send(context.createQueue("orders"), "order " + i);
             }
-            assertThat(cluster(first, "move", "--to", second.seed))
+            assertThat(brokers.run("cluster", "move", "--to", second.seed, "--seed", first.seed))
                     .startsWith("exit code 0\nThe broker at " + second.seed + " leads now.");
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
             for (int i = 0; i < 10; i++)

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.cluster.link.Question;
 import org.larchmq.server.LarchProcess;
+import org.larchmq.server.cli.LarchCommand;
 
 /** The brokers of one cluster, each a real process with its own disk and sockets; closing kills them. */
 public final class TestBrokers implements AutoCloseable {
@@ -47,8 +50,10 @@ public final class TestBrokers implements AutoCloseable {
     /** Starts three that have the same log. The first one leads, even if a busy machine has caused an election meanwhile. */
     public void startThree() throws Exception {
         start(add("data0"), "--port", "0", "--bootstrap");
-        start(add("data1"), "--port", "0", "--seed", get(0).seed);
-        start(add("data2"), "--port", "0", "--seed", get(0).seed);
+        launch(add("data1"), "--port", "0", "--seed", get(0).seed);
+        launch(add("data2"), "--port", "0", "--seed", get(0).seed);
+        awaitReady(get(1));
+        awaitReady(get(2));
         awaitWholeLog();
         if (leader() == get(0)) return;
         assertThat(run("cluster", "move", "--to", get(0).seed, "--seed", get(0).seed))
@@ -108,9 +113,17 @@ public final class TestBrokers implements AutoCloseable {
     }
 
     void start(Broker broker, String... arguments) throws Exception {
+        launch(broker, arguments);
+        awaitReady(broker);
+    }
+
+    private void launch(Broker broker, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("start", "--cluster", "test", "--data", broker.data.toString()));
         command.addAll(List.of(arguments));
         broker.process = LarchProcess.main(directory, command.toArray(new String[0]));
+    }
+
+    private static void awaitReady(Broker broker) throws InterruptedException {
         broker.port = broker.process.awaitReady();
         broker.process.awaitError("Other brokers join with --seed"); // the log has a thread of its own
         Matcher seed = SEED.matcher(broker.process.errors());
@@ -150,6 +163,17 @@ public final class TestBrokers implements AutoCloseable {
             }
             return said.append(command.errors()).toString();
         }
+    }
+
+    /** As {@link #run}, without the start of a JVM: for commands that only ask brokers. */
+    static String runHere(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter errors = new StringWriter();
+        int exitCode = LarchCommand.commandLine(arguments)
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(errors, true))
+                .execute(arguments);
+        return "exit code " + exitCode + "\n" + out + "\n" + errors;
     }
 
     ConnectionFactory factory() throws NamingException {
