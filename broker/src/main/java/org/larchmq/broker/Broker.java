@@ -73,6 +73,11 @@ public final class Broker implements AutoCloseable {
         public void opened(ShardState state) {
             rules.opened(state);
         }
+
+        @Override
+        public void applied() {
+            rules.look();
+        }
     };
     private boolean stoppedInOrder; // guarded by this
 

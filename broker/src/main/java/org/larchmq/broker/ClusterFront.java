@@ -90,6 +90,11 @@ final class ClusterFront implements Front {
     }
 
     @Override
+    public void applied() {
+        host.applied();
+    }
+
+    @Override
     public void failed(RuntimeException cause) {
         host.failed(cause);
     }

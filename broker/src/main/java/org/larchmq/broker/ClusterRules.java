@@ -20,8 +20,8 @@ import org.larchmq.store.io.StoreException;
  * writes those of its file there. Until the log has said anything, nobody is known.
  */
 final class ClusterRules implements RuleStore {
-    /** How often {@link #look} is to be called. */
-    static final int LOOK_MILLIS = 100;
+    /** How often {@link #look} is to be called without a cause: a full disk may have refused the first rules. */
+    static final int LOOK_MILLIS = 1_000;
 
     private static final int COMMIT_MILLIS = 10_000;
 
@@ -57,7 +57,7 @@ final class ClusterRules implements RuleStore {
         return saltSecret;
     }
 
-    /** Takes up what the log says. On the shard's loop, and before a new leader serves anybody. */
+    /** Takes up what the log says. On the shard's loop: after entries were applied, and before a new leader serves anybody. */
     void look() {
         if (first == null) return;
         read();
@@ -69,6 +69,7 @@ final class ClusterRules implements RuleStore {
     void opened(ShardState state) {
         records = state.settings().access();
         changesSeen = -1;
+        if (first != null) read();
     }
 
     private void read() {

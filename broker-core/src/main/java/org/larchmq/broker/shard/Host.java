@@ -9,4 +9,7 @@ public interface Host {
 
     /** A replica has opened its store. The state is read-only, and current until the next call. */
     default void opened(ShardState state) {}
+
+    /** A follower has applied entries to the state that {@link #opened} has named. */
+    default void applied() {}
 }

@@ -268,6 +268,7 @@ final class Life {
             listener.over();
             return;
         }
+        host.applied();
         checkpoints.takeIfDue();
         if (!more) return;
         applying = true;

@@ -58,6 +58,8 @@ public final class Endpoint implements AutoCloseable {
     private final boolean limitedByOpenFiles;
     private final List<Listener> listeners;
     private volatile boolean saidThatFull;
+    /** When no output was last seen to wait for any connection. On the shard's loop. */
+    private long allTakenAtNanos = System.nanoTime();
 
     /** What clients are told about the broker. */
     public record About(String brokerId, String version) {}
@@ -184,8 +186,12 @@ public final class Endpoint implements AutoCloseable {
         BrokerDoor door = doorOf(reception.serving());
         boolean isDiskShort = door != null && door.isDiskShort();
         reception.refuseLate(now);
+        if (memory.outputBytes() == 0) {
+            allTakenAtNanos = now;
+            if (!memory.isInputShort()) return; // idle connections are not visited
+        }
         for (ConnectionHandler connection : connections) {
-            connection.run(() -> connection.shardSide().closeIfStuck(now, isDiskShort));
+            connection.run(() -> connection.shardSide().closeIfStuck(now, allTakenAtNanos, isDiskShort));
         }
     }
 

@@ -30,13 +30,16 @@ final class Patience {
         return since != 0 && nowNanos - since > LONGEST_STUCK_NANOS;
     }
 
-    /** Whether the client has not taken anything of what waits for it for too long. To be asked now and then. */
-    boolean isOutputStuck(ConnectionLink link, long nowNanos) {
-        long taken = link.takenBytes();
-        if (taken != lastTakenBytes || link.waitingBytes() == 0) {
-            lastTakenBytes = taken;
+    /**
+     * Whether the client has not taken anything of what waits for it for too long. To be asked now and then while output waits.
+     *
+     * @param allTakenAtNanos a time at which nothing waited, so that the time before it does not count
+     */
+    boolean isOutputStuck(long takenBytes, long waitingBytes, long allTakenAtNanos, long nowNanos) {
+        if (takenBytes != lastTakenBytes || waitingBytes == 0) {
+            lastTakenBytes = takenBytes;
             untakenSinceNanos = nowNanos;
         }
-        return nowNanos - untakenSinceNanos > LONGEST_STUCK_NANOS;
+        return Math.min(nowNanos - untakenSinceNanos, nowNanos - allTakenAtNanos) > LONGEST_STUCK_NANOS;
     }
 }

@@ -227,11 +227,11 @@ final class ShardSide {
     // ---- patience
 
     /** Closes the connection when it keeps from others what it makes no use of. */
-    void closeIfStuck(long nowNanos, boolean isDiskShort) {
+    void closeIfStuck(long nowNanos, long allTakenAtNanos, boolean isDiskShort) {
         ConnectionLink open = link;
         if (open == null || !connection.isOpen()) return;
         boolean isWanted = endpoint.memory().isOutputFull() || isDiskShort && open.holdsLog();
-        if (patience.isOutputStuck(open, nowNanos) && isWanted) {
+        if (patience.isOutputStuck(open.takenBytes(), open.waitingBytes(), allTakenAtNanos, nowNanos) && isWanted) {
             LOG.warn(
                     "LMQ214 {} is closed: it does not read, and {} bytes wait for it", connection, open.waitingBytes());
             connection.close();
