@@ -65,7 +65,8 @@ final class KillLoop extends Rig {
         var client = new Client(jndiFactory, broker.url(), history);
         var load = new MixedLoad(
                 client, new MixedLoad.Settings(producers, rate, sizeBytes, true, waitingPerSecond), random.nextLong());
-        HalfLoad halves = extensions ? new HalfLoad(jndiFactory, broker.url(), history, random.nextLong(), cycles) : null;
+        HalfLoad halves =
+                extensions ? new HalfLoad(jndiFactory, broker.url(), history, random.nextLong(), cycles) : null;
         ExtensionLoad others = extensions ? new ExtensionLoad(client, sizeBytes, random.nextLong()) : null;
         if (extensions) {
             administer(data, "destination", "set", ExtensionLoad.WITH_DELAYS, "redelivery.delays", "0, 20ms, 100ms");

@@ -14,6 +14,7 @@ final class SenderFailures {
     /** @throws RigException when there are more failures than are excused */
     void add(Exception failure) {
         if (failures.incrementAndGet() <= excused) return;
-        throw new RigException("more sends have failed than the " + excused + " that kills excuse: " + failure, failure);
+        throw new RigException(
+                "more sends have failed than the " + excused + " that kills excuse: " + failure, failure);
     }
 }
