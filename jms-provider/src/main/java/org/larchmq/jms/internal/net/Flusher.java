@@ -54,7 +54,7 @@ public final class Flusher {
         this.clock = clock;
         this.outbound = outbound;
         this.name = name;
-        polling = POLLER.register(wasActivated -> wakeIfDue());
+        polling = POLLER.registration(wasActivated -> wakeIfDue());
     }
 
     public void watch(Watch watch) {
@@ -103,19 +103,23 @@ public final class Flusher {
 
     /** Returns nanoseconds until the next look. In the poller's thread. */
     private long wakeIfDue() {
-        long now = clock.nanoTime();
         long untilDue = Watch.NOTHING;
-        for (Watch watch : watches) {
-            long nanos = watch.nanosUntilDue(now);
-            if (nanos <= 0) isWatchDue = true;
-            untilDue = Math.min(untilDue, nanos <= 0 ? LOOK_NANOS : nanos);
+        try {
+            long now = clock.nanoTime();
+            for (Watch watch : watches) untilDue = Math.min(untilDue, watch.nanosUntilDue(now));
+        } catch (RuntimeException | Error e) { // the flusher's thread asks again, so that only this connection fails
+            untilDue = 0;
         }
-        if (isWatchDue) wake();
+        if (untilDue <= 0) {
+            isWatchDue = true;
+            wake();
+        }
         return untilDue;
     }
 
     private synchronized Thread start() {
         if (thread == null && !stopped) {
+            polling.open();
             Thread made = Threads.daemon(this::run, name + "-flusher");
             made.start(); // may fail; the next one tries again
             thread = made;

@@ -46,15 +46,20 @@ final class Poller {
         this.intervalNanos = intervalNanos;
     }
 
-    /** Registers a check, which is idle at first. */
-    synchronized Registration register(Check check) {
+    /** Makes the registration of a check. It holds nothing before {@link Registration#open}. */
+    Registration registration(Check check) {
+        return new Registration(check);
+    }
+
+    private synchronized void open(Registration registration) {
+        if (registration.isOpened || registration.isClosed) return;
         if (thread == null) {
             Thread made = Threads.daemon(this::poll, name);
             made.start(); // may fail; the next caller tries again
             thread = made;
         }
         registrations++;
-        return new Registration(check);
+        registration.isOpened = true;
     }
 
     /** Returns null while there is none. */
@@ -112,10 +117,16 @@ final class Poller {
         private final Check check;
         private final AtomicInteger state = new AtomicInteger(IDLE);
         private Registration next;
+        private boolean isOpened; // guarded by the poller
         private volatile boolean isClosed;
 
         private Registration(Check check) {
             this.check = check;
+        }
+
+        /** Keeps the poller's thread running until {@link #close}. Must precede {@link #activate}. */
+        void open() {
+            Poller.this.open(this);
         }
 
         /** Has the check run until it finds nothing pending after a round without this call. Costs little when repeated. */
@@ -128,7 +139,7 @@ final class Poller {
         /** Ends the checks. A run that is under way is completed. */
         void close() {
             synchronized (Poller.this) {
-                if (!isClosed) registrations--;
+                if (isOpened && !isClosed) registrations--;
                 isClosed = true;
             }
         }

@@ -67,7 +67,7 @@ public final class ReadTurn {
         this.onFailure = onFailure;
         this.patience = patience;
         standby = Threads.daemon(this::standBy, name + "-reader");
-        polling = POLLER.register(this::wakeIfUnattended);
+        polling = POLLER.registration(this::wakeIfUnattended);
     }
 
     Clock clock() {
@@ -76,6 +76,7 @@ public final class ReadTurn {
 
     /** Starts reading. */
     void start() {
+        polling.open();
         taken.set(false);
         standby.start();
     }

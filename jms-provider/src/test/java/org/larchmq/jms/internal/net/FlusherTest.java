@@ -63,6 +63,25 @@ class FlusherTest {
     }
 
     @Test
+    void aCheckThatThrowsEndsOnlyItsOwnConnection() throws InterruptedException {
+        other.watch(new Flusher.Watch() {
+            @Override
+            public long nanosUntilDue(long nowNanos) {
+                throw new IllegalStateException("simulated");
+            }
+
+            @Override
+            public void doDue() {
+                throw new AssertionError("nothing is due");
+            }
+        });
+        other.activate();
+        other.thread().join();
+        watch(flusher, 0, done::release);
+        assertThat(done.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void aConnectionWhoseWriteHangsHoldsUpNoOther() throws InterruptedException {
         CompletableFuture<Void> written = new CompletableFuture<>();
         watch(other, 0, written::join);

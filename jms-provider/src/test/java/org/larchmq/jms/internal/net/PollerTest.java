@@ -26,7 +26,8 @@ class PollerTest {
     }
 
     private Poller.Registration register(Poller.Check check) {
-        Poller.Registration made = poller.register(check);
+        Poller.Registration made = poller.registration(check);
+        made.open();
         all.add(made);
         return made;
     }
@@ -112,6 +113,14 @@ class PollerTest {
                 .activate();
         awaitRounds(10);
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aRegistrationThatIsClosedFirstStartsNoThread() {
+        Poller.Registration late = poller.registration(wasActivated -> Poller.NOTHING);
+        late.close();
+        late.open();
+        assertThat(poller.thread()).isNull();
     }
 
     @Test
