@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Runs a short check for every busy connection, many times a second, in one thread. If each connection timed its own checks,
  * waking its threads would cost more than its messages (decision 44). A connection without traffic costs nothing here. The thread
- * ends a second after the last registration is closed. Safe from any thread.
+ * ends within about a second of the last close. Safe from any thread.
  */
 final class Poller {
     /** The result of {@link Check#run} when nothing is pending. */
