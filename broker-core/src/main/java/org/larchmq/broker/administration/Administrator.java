@@ -139,14 +139,13 @@ public final class Administrator {
     }
 
     /** Says what became of a message with a delivery time, and changes nothing. */
-    public CompletableFuture<Schedule.Outcome> delayedOutcome(MessageId id) {
-        Schedule schedule = shard.state().schedule();
-        return rooms.scheduling().whenIndexed().thenApply(indexed -> schedule.outcome(id.producerId(), id.sequence()));
+    public Schedule.Outcome delayedOutcome(MessageId id) {
+        return shard.state().schedule().outcome(id.producerId(), id.sequence());
     }
 
     /** Copies a delayed message; see {@link MessageListing#delayed}. */
-    public CompletableFuture<Optional<StoredView>> delayedMessage(MessageId id, int bodyBytes) {
-        return rooms.scheduling().whenIndexed().thenApply(indexed -> messages.delayed(id, bodyBytes));
+    public Optional<StoredView> delayedMessage(MessageId id, int bodyBytes) {
+        return messages.delayed(id, bodyBytes);
     }
 
     public Page<KeyView> keys(KeyOwner owner, int after, int limit) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Permission;
@@ -60,15 +59,11 @@ public final class Scheduling {
         this.delivery = delivery;
     }
 
-    /**
-     * Answers a request; waits until all can be found fast by their ids, some seconds after a start
-     * with millions of them.
-     */
+    /** Answers a request when what it has changed is committed. */
     public void run(Client client, int requestId, ScheduleRequest request) {
         if (shard.cycle().isEnding() || client.hasEnded()) return;
         try {
-            if (schedule.index()) shard.loop().execute(() -> run(client, requestId, request));
-            else answer(client, requestId, request);
+            answer(client, requestId, request);
         } catch (ProtocolException e) { // by the guard or the journal, before anything has changed
             client.output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
         } catch (IllegalArgumentException e) {
@@ -96,24 +91,6 @@ public final class Scheduling {
     }
 
     // ---- by id
-
-    /** Completes on the shard's loop, when messages can be found fast by their ids; see {@link #run}. */
-    public CompletableFuture<Void> whenIndexed() {
-        CompletableFuture<Void> indexed = new CompletableFuture<>();
-        index(indexed);
-        return indexed;
-    }
-
-    private void index(CompletableFuture<Void> indexed) {
-        if (shard.cycle().isEnding()) return;
-        try {
-            if (schedule.index()) shard.loop().execute(() -> index(indexed));
-            else indexed.complete(null);
-        } catch (RuntimeException e) {
-            indexed.completeExceptionally(e);
-            shard.cycle().fail(e); // the index lacks part of a run now
-        }
-    }
 
     /** Returns null when the message does not wait. Ids can be guessed from one another, so knowing one is not enough. */
     private DelayedPlace findToChange(Client client, MessageId id) {

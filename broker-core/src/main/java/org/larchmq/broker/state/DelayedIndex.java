@@ -1,13 +1,8 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
-import java.util.TreeMap;
 
-/**
- * Finds the messages of {@link DelayedRun}s by their ids. After a start the runs of the last checkpoint are added one by one
- * while the broker works, since an index of ten million messages takes longer than the rest of the start; until then a run is
- * read when it may have what is looked for. Shard thread only.
- */
+/** Finds the messages of {@link DelayedRun}s by their ids. Shard thread only. */
 final class DelayedIndex {
     /** In place of a message that is not there. */
     static final int NONE = SlotIndex.NONE;
@@ -20,32 +15,8 @@ final class DelayedIndex {
     private final List<DelayedRun> runs;
     private final IdHash hash = new IdHash();
     private final SlotIndex slots = new SlotIndex();
-    /** Runs that are to be added, by number. */
-    private final TreeMap<Integer, Ids> missing = new TreeMap<>();
     /** Messages that are in no chain, since theirs was full. */
     private int hidden;
-
-    /** The ids of a run lie between these: few runs have to be read for one of them. */
-    static final class Ids {
-        private long leastProducer = Long.MAX_VALUE;
-        private long mostProducer = Long.MIN_VALUE;
-        private long leastSequence = Long.MAX_VALUE;
-        private long mostSequence = Long.MIN_VALUE;
-
-        void include(DelayedMessage message) {
-            leastProducer = Math.min(leastProducer, message.producerId());
-            mostProducer = Math.max(mostProducer, message.producerId());
-            leastSequence = Math.min(leastSequence, message.sequence());
-            mostSequence = Math.max(mostSequence, message.sequence());
-        }
-
-        private boolean mayHave(long producerId, long sequence) {
-            return sequence >= leastSequence
-                    && sequence <= mostSequence
-                    && producerId >= leastProducer
-                    && producerId <= mostProducer;
-        }
-    }
 
     /** @param runs by number, null for none; the list of {@link DelayedMessages} */
     DelayedIndex(List<DelayedRun> runs) {
@@ -77,11 +48,6 @@ final class DelayedIndex {
             DelayedMessage found = get(slot);
             if (found.producerId() == producerId && found.sequence() == sequence) return slot;
         }
-        for (var run : missing.entrySet()) {
-            if (!run.getValue().mayHave(producerId, sequence)) continue;
-            int slot = runs.get(run.getKey()).find(producerId, sequence);
-            if (slot != NONE) return slot(run.getKey(), slot);
-        }
         return NONE;
     }
 
@@ -89,7 +55,7 @@ final class DelayedIndex {
     int find(long producerId, long sequence, long physicalOffset) {
         int slot = withHash(hash.of(producerId, sequence), physicalOffset);
         if (slot == NONE) slot = withHash(hashOfPlace(physicalOffset), physicalOffset);
-        return slot == NONE && (hidden > 0 || !missing.isEmpty()) ? at(physicalOffset) : slot;
+        return slot == NONE && hidden > 0 ? at(physicalOffset) : slot;
     }
 
     private int withHash(int wanted, long physicalOffset) {
@@ -106,52 +72,30 @@ final class DelayedIndex {
     int at(long physicalOffset) {
         for (DelayedRun run : runs) {
             int index = run == null || !run.mayHave(physicalOffset) ? NONE : run.find(physicalOffset);
-            if (index == NONE) continue;
-            if (missing.containsKey(run.number())) add(run); // others of it may be looked for next
-            return slot(run.number(), index);
+            if (index != NONE) return slot(run.number(), index);
         }
         return NONE;
     }
 
     // ---- changes
 
+    /** Makes room for so many messages at once, which is quicker than growing with each. To be called while it is empty. */
+    void expect(int messages) {
+        slots.expect(messages);
+    }
+
     void add(int slot, DelayedMessage message) {
-        int ofId = hash.of(message.producerId(), message.sequence());
-        boolean isRepeated = slots.count(ofId) >= SAME_ID_LIMIT;
-        if (!slots.add(slot, isRepeated ? hashOfPlace(message.physicalOffset()) : ofId)) hidden++;
-    }
-
-    /** A run comes from a checkpoint, and is added later. */
-    void addLater(int run, Ids ids) {
-        missing.put(run, ids);
-    }
-
-    /** Adds one run that is missing; false when there is none. */
-    boolean addMissing() {
-        if (missing.isEmpty()) return false;
-        add(runs.get(missing.firstKey()));
-        return true;
-    }
-
-    private void add(DelayedRun run) {
-        missing.remove(run.number());
-        run.visit((page, at, index) -> add(slot(run.number(), index), DelayedMessage.read(page, at)));
+        if (slots.add(slot, hash.of(message.producerId(), message.sequence()), SAME_ID_LIMIT)) return;
+        if (!slots.add(slot, hashOfPlace(message.physicalOffset()))) hidden++;
     }
 
     /** A message is about to be taken out of its run. */
     void remove(int slot) {
-        if (missing.containsKey(runOf(slot))) return;
         if (!slots.remove(slot)) hidden--;
-    }
-
-    /** A run is gone, and all its messages before it. */
-    void forget(int run) {
-        missing.remove(run);
     }
 
     /** All runs are gone. */
     void clear() {
-        missing.clear();
         slots.clear();
     }
 }

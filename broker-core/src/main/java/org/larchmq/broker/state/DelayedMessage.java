@@ -73,11 +73,6 @@ record DelayedMessage(
         return in.getLong(at + DUE);
     }
 
-    /** Whether the message at an index of a buffer has this id. */
-    static boolean hasId(ByteBuffer in, int at, long producerId, long sequence) {
-        return in.getLong(at + SEQUENCE) == sequence && in.getLong(at + PRODUCER_ID) == producerId;
-    }
-
     void write(ByteBuffer out, int at) {
         out.putLong(at + DUE, dueMillis)
                 .putLong(at + PHYSICAL_OFFSET, physicalOffset)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -106,7 +107,7 @@ final class DelayedMessages {
     /** The messages after a place in the order, at most so many. */
     List<DelayedMessage> after(DelayedMessage place, int most) {
         PriorityQueue<Front> fronts = new PriorityQueue<>();
-        addFront(recent.inOrder().tailSet(place, false).iterator(), fronts);
+        addFront(recent.after(place).iterator(), fronts);
         for (DelayedRun run : runs) if (run != null) addFront(run.iterator(place), fronts);
         return merge(fronts, Long.MAX_VALUE, most);
     }
@@ -226,7 +227,7 @@ final class DelayedMessages {
     private void writeRun() {
         int number = 0;
         while (number < runs.size() && runs.get(number) != null) number++;
-        List<DelayedMessage> inOrder = new ArrayList<>(recent.inOrder());
+        List<DelayedMessage> inOrder = recent.inOrder();
         DelayedRun run = DelayedRun.write(pages, number, inOrder);
         if (number == runs.size()) runs.add(null);
         runs.set(number, run);
@@ -281,7 +282,6 @@ final class DelayedMessages {
     /** Gives up a run that is in none of the indexes any more. */
     private void drop(DelayedRun run) {
         run.free();
-        byId.forget(run.number());
         runs.set(run.number(), null);
         sparse.clear(run.number());
         changed.clear(run.number());
@@ -311,17 +311,8 @@ final class DelayedMessages {
         }
     }
 
-    /** Adds a run of the last checkpoint to the index; false when all are there. */
-    boolean index() {
-        return byId.addMissing();
-    }
-
-    /**
-     * Adds a run of the last checkpoint to the index, or dissolves one of which little is left. Returns false when there is
-     * nothing to do. Not a change of what is held.
-     */
+    /** Dissolves a run of which little is left. Returns false when there is none. Not a change of what is held. */
     boolean tidy() {
-        if (index()) return true;
         int number = sparse.nextSetBit(0);
         if (number < 0) return false;
         List<DelayedMessage> left = ofRun(number);
@@ -344,10 +335,14 @@ final class DelayedMessages {
         dropped.clear();
     }
 
-    /** Takes over a record of a checkpoint; messages that the test denies are gone from now on. */
-    void restore(CatalogKey key, byte[] record, Predicate<DelayedMessage> isKept) {
-        if (key.equals(RECENT_KEY)) restoreRecent(ByteBuffer.wrap(record), isKept);
-        else restoreRun((int) key.id(), record, isKept);
+    /** Takes over the records of a checkpoint, while it is empty; messages that the test denies are gone from now on. */
+    void restore(Map<CatalogKey, byte[]> records, Predicate<DelayedMessage> isKept) {
+        int runCount = records.size() - (records.containsKey(RECENT_KEY) ? 1 : 0);
+        if (runCount > 0) byId.expect(runCount * DelayedRun.MESSAGES);
+        records.forEach((key, record) -> {
+            if (key.equals(RECENT_KEY)) restoreRecent(ByteBuffer.wrap(record), isKept);
+            else restoreRun((int) key.id(), record, isKept);
+        });
     }
 
     private void restoreRecent(ByteBuffer record, Predicate<DelayedMessage> isKept) {
@@ -361,13 +356,11 @@ final class DelayedMessages {
     private void restoreRun(int number, byte[] record, Predicate<DelayedMessage> isKept) {
         while (runs.size() <= number) runs.add(null);
         List<DelayedMessage> denied = new ArrayList<>();
-        DelayedIndex.Ids ids = new DelayedIndex.Ids();
-        DelayedRun run = DelayedRun.restore(pages, number, record, message -> {
-            ids.include(message);
+        DelayedRun run = DelayedRun.restore(pages, number, record, (message, index) -> {
+            byId.add(DelayedIndex.slot(number, index), message);
             if (!isKept.test(message)) denied.add(message);
         });
         runs.set(number, run);
-        byId.addLater(number, ids);
         begin(run);
         denied.forEach(this::remove);
     }

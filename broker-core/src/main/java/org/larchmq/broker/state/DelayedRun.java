@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.larchmq.message.ByteReader;
 import org.larchmq.store.queue.ContentPages;
 
@@ -196,15 +196,6 @@ final class DelayedRun {
         return found[0];
     }
 
-    /** The index of a message with an id; {@link DelayedIndex#NONE} when there is none. */
-    int find(long producerId, long sequence) {
-        int[] found = {DelayedIndex.NONE};
-        visit((page, at, index) -> {
-            if (DelayedMessage.hasId(page, at, producerId, sequence)) found[0] = index;
-        });
-        return found[0];
-    }
-
     /** Sees messages where they stand on a page. */
     interface Visitor {
         void message(ByteBuffer page, int at, int index);
@@ -249,9 +240,9 @@ final class DelayedRun {
     /**
      * Takes over what {@link #encode} wrote, and reads and checks every page.
      *
-     * @param each is shown every message that is not gone
+     * @param each is shown every message that is not gone, with its index
      */
-    static DelayedRun restore(ContentPages store, int number, byte[] record, Consumer<DelayedMessage> each) {
+    static DelayedRun restore(ContentPages store, int number, byte[] record, ObjIntConsumer<DelayedMessage> each) {
         DelayedRun run = new DelayedRun(store, number);
         ByteReader in = new ByteReader(ByteBuffer.wrap(record));
         for (int i = 0; i < PAGES; i++) {
@@ -268,7 +259,7 @@ final class DelayedRun {
         return run;
     }
 
-    private void look(int page, Consumer<DelayedMessage> each) {
+    private void look(int page, ObjIntConsumer<DelayedMessage> each) {
         int begin = page * MESSAGES_PER_PAGE;
         ByteBuffer content = page(begin);
         firstDue[page] = DelayedMessage.dueMillis(content, at(begin));
@@ -279,7 +270,7 @@ final class DelayedRun {
             include(message.physicalOffset());
             hasVolatile |= message.isVolatile();
             logBytes += SpaceCount.aligned(message.entryBytes());
-            each.accept(message);
+            each.accept(message, index);
         }
     }
 }

@@ -71,7 +71,7 @@ public final class OffsetSet {
         long number = offset >>> CHUNK_BITS;
         RoaringBitmap bits = find(number);
         if (bits == null) return;
-        bits.remove(within(offset));
+        bits.remove(within(offset)); // checkedRemove can leave what is serialized wrongly (RoaringBitmap, issue 801)
         if (bits.isEmpty()) drop(number);
     }
 

@@ -3,8 +3,7 @@ package org.larchmq.broker.state;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 
 /**
  * A long array of ints outside the Java heap, zero at first. It grows by pages, so that no step copies what is there, and
@@ -14,19 +13,25 @@ final class PagedInts {
     private static final int PAGE_BITS = 16;
     private static final int PAGE_INTS = 1 << PAGE_BITS;
 
-    private final List<IntBuffer> pages = new ArrayList<>();
+    private static final IntBuffer[] NO_PAGES = {};
+
+    private IntBuffer[] pages = NO_PAGES;
 
     int get(int index) {
-        return pages.get(index >>> PAGE_BITS).get(index & PAGE_INTS - 1);
+        return pages[index >>> PAGE_BITS].get(index & PAGE_INTS - 1);
     }
 
     void set(int index, int value) {
-        pages.get(index >>> PAGE_BITS).put(index & PAGE_INTS - 1, value);
+        pages[index >>> PAGE_BITS].put(index & PAGE_INTS - 1, value);
     }
 
     /** Makes room for indexes below a number. */
     void reserve(int length) {
-        while ((long) pages.size() << PAGE_BITS < length) pages.add(newPage());
+        while ((long) pages.length << PAGE_BITS < length) {
+            IntBuffer[] more = Arrays.copyOf(pages, pages.length + 1);
+            more[pages.length] = newPage();
+            pages = more;
+        }
     }
 
     private static IntBuffer newPage() {
@@ -41,6 +46,6 @@ final class PagedInts {
 
     /** Gives the memory back when the garbage collector comes by. */
     void clear() {
-        pages.clear();
+        pages = NO_PAGES;
     }
 }

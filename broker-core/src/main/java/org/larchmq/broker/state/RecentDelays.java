@@ -1,13 +1,19 @@
 package org.larchmq.broker.state;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
-/** The delayed messages that came last and are in no {@link DelayedRun} yet. Few, and in memory. Shard thread only. */
+/**
+ * The delayed messages that came last and are in no {@link DelayedRun} yet. Few, and in memory. A sorted list, because most come
+ * in the order of delivery. Shard thread only.
+ */
 final class RecentDelays {
-    private final TreeSet<DelayedMessage> inOrder = new TreeSet<>();
-    private final Map<Id, DelayedMessage> byId = new HashMap<>();
+    private final List<DelayedMessage> inOrder = new ArrayList<>();
+    /** Null until a message is looked for by its id: most go into a run before that. */
+    private Map<Id, DelayedMessage> byId;
 
     /** Comparable, so that ids which a client has chosen to collide are still found fast. */
     private record Id(long producerId, long sequence) implements Comparable<Id> {
@@ -23,8 +29,14 @@ final class RecentDelays {
     }
 
     /** In the order of delivery. Read-only: callers must not modify it. */
-    TreeSet<DelayedMessage> inOrder() {
+    List<DelayedMessage> inOrder() {
         return inOrder;
+    }
+
+    /** The part of {@link #inOrder} after a place in the order. */
+    List<DelayedMessage> after(DelayedMessage place) {
+        int at = Collections.binarySearch(inOrder, place);
+        return inOrder.subList(at < 0 ? ~at : at + 1, inOrder.size());
     }
 
     int size() {
@@ -33,7 +45,7 @@ final class RecentDelays {
 
     /** The next one in order; null when there is none. */
     DelayedMessage first() {
-        return inOrder.isEmpty() ? null : inOrder.first();
+        return inOrder.isEmpty() ? null : inOrder.get(0);
     }
 
     /** Smallest place in the log, {@link Long#MAX_VALUE} when there is none. Looks at every message. */
@@ -51,28 +63,41 @@ final class RecentDelays {
 
     /** Whether some have the same id, so that {@link #withId} finds one of them only. */
     boolean hasSameIds() {
-        return byId.size() < inOrder.size();
+        return byId().size() < inOrder.size();
     }
 
     void add(DelayedMessage message) {
-        inOrder.add(message);
-        byId.put(Id.of(message), message);
+        boolean isLast = inOrder.isEmpty() || message.compareTo(inOrder.get(inOrder.size() - 1)) > 0;
+        int at = isLast ? inOrder.size() : ~Collections.binarySearch(inOrder, message);
+        if (at < 0) return; // it is there already
+        inOrder.add(at, message);
+        if (byId != null) byId.put(Id.of(message), message);
     }
 
     /** Takes a message out; false when it is not there. */
     boolean remove(DelayedMessage message) {
-        if (!inOrder.remove(message)) return false;
-        byId.remove(Id.of(message), message);
+        int at = Collections.binarySearch(inOrder, message);
+        if (at < 0) return false;
+        inOrder.remove(at);
+        if (byId != null) byId.remove(Id.of(message), message);
         return true;
     }
 
     /** The message with an id; null when there is none. */
     DelayedMessage withId(long producerId, long sequence) {
-        return byId.get(new Id(producerId, sequence));
+        return byId().get(new Id(producerId, sequence));
+    }
+
+    private Map<Id, DelayedMessage> byId() {
+        if (byId == null) {
+            byId = new HashMap<>();
+            for (DelayedMessage message : inOrder) byId.put(Id.of(message), message);
+        }
+        return byId;
     }
 
     void clear() {
         inOrder.clear();
-        byId.clear();
+        byId = null;
     }
 }

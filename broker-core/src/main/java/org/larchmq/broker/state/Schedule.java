@@ -248,15 +248,6 @@ public final class Schedule implements StatePart {
     }
 
     /**
-     * After a start: makes some more messages quick to find by their ids. Until all are, looking for one may take long.
-     *
-     * @return false when all are
-     */
-    public boolean index() {
-        return delayed.index();
-    }
-
-    /**
      * Does a piece of what keeps it small, and changes nothing that anybody sees.
      *
      * @return whether there is more to do at once; a few messages of ended destinations wait for later calls
@@ -316,7 +307,7 @@ public final class Schedule implements StatePart {
 
     @Override
     public void restore(Map<CatalogKey, byte[]> records) {
-        records.forEach((key, record) -> delayed.restore(key, record, this::isRestored));
+        delayed.restore(records, this::isRestored);
     }
 
     /** A message whose destination is not there was for a temporary one. */

@@ -29,18 +29,28 @@ final class SlotIndex {
      *     then
      */
     boolean add(int slot, int hash) {
+        return add(slot, hash, LONGEST_CHAIN);
+    }
+
+    /** Adds a slot as {@link #add(int, int)} does, unless {@code mostWithHash} others have its hash. */
+    boolean add(int slot, int hash, int mostWithHash) {
         links.reserve(2 * slot + 2);
-        if (buckets == 0) begin();
+        if (buckets == 0) expect(FIRST_BUCKETS);
         else if (size >= buckets) split();
         int bucket = bucketOf(hash);
+        int head = heads.get(bucket);
         int length = 0;
-        for (int at = heads.get(bucket); at != 0; at = next(at - 1)) length++;
-        if (length >= LONGEST_CHAIN) {
+        int withHash = 0;
+        for (int at = head; at != 0; at = next(at - 1)) {
+            length++;
+            if (hash(at - 1) == hash) withHash++;
+        }
+        if (length >= LONGEST_CHAIN || withHash >= mostWithHash) {
             setNext(slot, NOT_CHAINED);
             return false;
         }
         links.set(2 * slot, hash);
-        setNext(slot, heads.get(bucket));
+        setNext(slot, head);
         heads.set(bucket, slot + 1);
         size++;
         return true;
@@ -72,13 +82,6 @@ final class SlotIndex {
         return withHash(next(slot), hash(slot));
     }
 
-    /** How many slots have a hash. */
-    int count(int hash) {
-        int count = 0;
-        for (int slot = first(hash); slot != NONE; slot = after(slot)) count++;
-        return count;
-    }
-
     private int withHash(int from, int hash) {
         int at = from;
         while (at != 0 && hash(at - 1) != hash) at = next(at - 1);
@@ -97,10 +100,12 @@ final class SlotIndex {
         links.set(2 * slot + 1, next);
     }
 
-    private void begin() {
-        heads.reserve(FIRST_BUCKETS);
-        buckets = FIRST_BUCKETS;
-        level = FIRST_BUCKETS;
+    /** Makes the buckets for so many slots in one step. @throws IllegalStateException when it is not empty */
+    void expect(int slots) {
+        if (size > 0) throw new IllegalStateException("the index has " + size + " slots already");
+        buckets = Math.max(FIRST_BUCKETS, slots);
+        level = Integer.highestOneBit(buckets);
+        heads.reserve(buckets);
     }
 
     /** Forgets every slot and gives the memory back. */

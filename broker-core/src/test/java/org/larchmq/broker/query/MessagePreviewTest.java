@@ -24,8 +24,7 @@ class MessagePreviewTest extends QueryFixture {
     void aPreviewIsCutAndTellsTheWholeSize(int wantedBytes, int copiedBytes) {
         byte[] message = delayedBy(60_000);
         publish("prices", message);
-        StoredView view =
-                await(administrator.delayedMessage(FIRST, wantedBytes)).orElseThrow();
+        StoredView view = administrator.delayedMessage(FIRST, wantedBytes).orElseThrow();
         assertThat(view.bodyBytes()).isEqualTo(100);
         assertThat(view.encoded()).isEqualTo(ByteBuffer.wrap(message, 0, message.length - 100 + copiedBytes));
     }
@@ -34,15 +33,15 @@ class MessagePreviewTest extends QueryFixture {
     void aMessageThatCameDueHasAnOutcomeAndNoPreview() {
         send("orders", delayedBy(1_000));
         broker.advance(1_000);
-        assertThat(await(administrator.delayedMessage(FIRST, 10))).isEmpty();
-        assertThat(await(administrator.delayedOutcome(FIRST))).isEqualTo(Schedule.Outcome.DUE);
+        assertThat(administrator.delayedMessage(FIRST, 10)).isEmpty();
+        assertThat(administrator.delayedOutcome(FIRST)).isEqualTo(Schedule.Outcome.DUE);
     }
 
     @Test
     void aDamagedDelayedMessageCanStillBeCancelled() {
         send("orders", delayedBy(60_000));
         broker.damage(disk, broker.shard.state().schedule().find(7, 1).physicalOffset());
-        assertThat(await(administrator.delayedMessage(FIRST, 10))).isEmpty();
+        assertThat(administrator.delayedMessage(FIRST, 10)).isEmpty();
         var cancel = new ScheduleRequest.Cancel(List.of(new MessageId(7, 9), FIRST));
         assertThat(await(changes.reschedule(cancel))).containsExactly("unknown", "cancelled");
     }

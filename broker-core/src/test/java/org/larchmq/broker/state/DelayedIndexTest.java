@@ -12,7 +12,7 @@ import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.queue.ConsumeQueueStore;
 import org.larchmq.store.queue.ContentPages;
 
-/** A message is found while it waits and never afterwards, whether its run is in the index yet or not. */
+/** A message is found while it waits and never afterwards. */
 class DelayedIndexTest {
     private static final int RUNS = 3;
     private static final int LAST = DelayedRun.MESSAGES - 1;
@@ -27,14 +27,12 @@ class DelayedIndexTest {
         return new DelayedMessage(at, 64 + 8 * number, 7 + at % 2, number, 96, 0, 1, 4, false);
     }
 
-    /** Writes the next run; returns the bounds of its ids. */
-    private DelayedIndex.Ids writeRun() {
+    private void addRun() {
+        int run = runs.size();
         List<DelayedMessage> messages = new ArrayList<>();
-        for (int at = 0; at <= LAST; at++) messages.add(message(runs.size(), at));
-        runs.add(DelayedRun.write(pages, runs.size(), messages));
-        DelayedIndex.Ids ids = new DelayedIndex.Ids();
-        messages.forEach(ids::include);
-        return ids;
+        for (int at = 0; at <= LAST; at++) messages.add(message(run, at));
+        runs.add(DelayedRun.write(pages, run, messages));
+        for (int at = 0; at <= LAST; at++) index.add(DelayedIndex.slot(run, at), messages.get(at));
     }
 
     private void remove(int run, int at) {
@@ -49,7 +47,6 @@ class DelayedIndexTest {
         DelayedMessage message = message(run, at);
         int slot = DelayedIndex.slot(run, at);
         int dice = random.nextInt(40);
-        if (dice == 0) index.addMissing();
         if (dice >= 34 && gone.add(slot)) remove(run, at);
         int found;
         if (dice == 1) found = index.at(message.physicalOffset());
@@ -60,34 +57,15 @@ class DelayedIndexTest {
     }
 
     @Test
-    void lookupsAreRightWhileRunsAreBeingAdded() {
+    void lookupsAreRightWhileMessagesAreTakenOut() {
         for (long seed = 1; seed <= 6; seed++) {
             runs.clear();
             index = new DelayedIndex(runs);
-            for (int run = 0; run < RUNS; run++) index.addLater(run, writeRun());
+            for (int run = 0; run < RUNS; run++) addRun();
             Random random = new Random(seed);
             Set<Integer> gone = new HashSet<>();
             for (int step = 0; step < 150; step++) step(random, gone, "seed " + seed + ", step " + step);
         }
-    }
-
-    /** A second entry in its chain would be found after the message is gone. */
-    @Test
-    void aRunThatALookupHasAddedIsAddedOnce() {
-        index.addLater(0, writeRun());
-        assertThat(index.at(message(0, 5).physicalOffset())).isEqualTo(DelayedIndex.slot(0, 5));
-        assertThat(index.addMissing()).isFalse();
-    }
-
-    @Test
-    void aRunThatIsGoneIsNotReadAnyMore() {
-        index.addLater(0, writeRun());
-        index.forget(0);
-        runs.set(0, null);
-        DelayedMessage message = message(0, 5);
-        assertThat(index.find(message.producerId(), message.sequence())).isEqualTo(DelayedIndex.NONE);
-        assertThat(index.at(message.physicalOffset())).isEqualTo(DelayedIndex.NONE);
-        assertThat(index.addMissing()).isFalse();
     }
 
     @Test

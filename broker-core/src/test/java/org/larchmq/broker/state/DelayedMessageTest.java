@@ -22,13 +22,6 @@ class DelayedMessageTest {
         message.write(rows, DelayedMessage.BYTES);
         assertThat(rows.array()).isEqualTo(expected.array());
         assertThat(DelayedMessage.read(expected, 45)).isEqualTo(message);
-        assertThat(DelayedMessage.hasId(expected, 45, -3, 4)).isTrue();
-        assertThat(DelayedMessage.hasId(expected, 45, 3, 4))
-                .as("another producer")
-                .isFalse();
-        assertThat(DelayedMessage.hasId(expected, 45, -3, 5))
-                .as("another sequence")
-                .isFalse();
     }
 
     @Test

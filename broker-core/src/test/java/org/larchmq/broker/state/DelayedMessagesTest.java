@@ -57,7 +57,7 @@ class DelayedMessagesTest {
         store.close();
         store = new ConsumeQueueStore(disk, "queues", 256, 8);
         messages = new DelayedMessages(store.contentPages(-1));
-        catalog.forEach((key, record) -> messages.restore(key, record, isKept));
+        messages.restore(catalog, isKept);
     }
 
     private void takeOut(List<DelayedMessage> due) {

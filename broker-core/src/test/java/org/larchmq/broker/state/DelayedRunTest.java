@@ -71,7 +71,10 @@ class DelayedRunTest {
         store.close();
         ContentPages afterRestart = new ConsumeQueueStore(disk, "queues", 256, 8).contentPages(-1);
         List<DelayedMessage> shown = new ArrayList<>();
-        DelayedRun restored = DelayedRun.restore(afterRestart, 3, run.encode(), shown::add);
+        DelayedRun restored = DelayedRun.restore(afterRestart, 3, run.encode(), (message, index) -> {
+            assertThat(index % 3).as("index of a message that is left").isNotZero();
+            shown.add(message);
+        });
         assertThat(shown).containsExactlyElementsOf(model);
         assertThat(list(restored.iterator())).containsExactlyElementsOf(model);
         assertThat(restored.size()).isEqualTo(model.size());

@@ -29,6 +29,28 @@ class RecentDelaysTest {
         assertThat(recent.size()).isEqualTo(1);
     }
 
+    @Test
+    void messagesThatComeAfterASearchByIdAreFoundByIdToo() {
+        assertThat(recent.withId(7, 1)).isNull();
+        recent.add(message(20, 1, 8));
+        assertThat(recent.withId(7, 1)).isEqualTo(message(20, 1, 8));
+        recent.clear();
+        assertThat(recent.withId(7, 1)).isNull();
+    }
+
+    @Test
+    void messagesStandOnceInTheOrderOfDeliveryHoweverTheyCome() {
+        for (long due : new long[] {30, 10, 40, 20, 40, 10}) recent.add(message(due, due, due));
+        assertThat(recent.inOrder()).map(DelayedMessage::dueMillis).containsExactly(10L, 20L, 30L, 40L);
+        assertThat(recent.after(message(20, 20, 20)))
+                .map(DelayedMessage::dueMillis)
+                .containsExactly(30L, 40L);
+        assertThat(recent.after(message(15, 0, 0)))
+                .map(DelayedMessage::dueMillis)
+                .containsExactly(20L, 30L, 40L);
+        assertThat(recent.after(message(40, 40, 40))).isEmpty();
+    }
+
     /** A client may send two messages under one number: none of them is lost, and either can be taken out. */
     @Test
     void ofMessagesWithOneIdEachIsThere() {

@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slots are found by a hash, whatever was added and taken out before, and no chain of them grows without end. */
 class SlotIndexTest {
@@ -48,6 +51,32 @@ class SlotIndexTest {
                 assertThat(find(hash)).as("seed %d", seed).isEqualTo(byHash.getOrDefault(hash, Set.of()));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_024, 1_025, 3_000, 4_096, 70_000})
+    void moreOrFewerSlotsThanExpectedAreFound(int expected) {
+        index.expect(expected);
+        for (int slot = 0; slot < 10_000; slot++) index.add(slot, slot * 0x01000193);
+        for (int slot = 0; slot < 10_000; slot++)
+            assertThat(find(slot * 0x01000193)).containsExactly(slot);
+    }
+
+    @Test
+    void slotsThatAreThereCannotBeLostByExpectingMore() {
+        index.add(3, 7);
+        assertThatIllegalStateException().isThrownBy(() -> index.expect(5_000));
+        assertThat(find(7)).containsExactly(3);
+    }
+
+    @Test
+    void aLimitForOneHashDoesNotCountOthersInItsBucket() {
+        int sameBucket = 5 + (1 << 20);
+        assertThat(index.add(0, sameBucket)).isTrue();
+        assertThat(index.add(1, 5, 2)).isTrue();
+        assertThat(index.add(2, 5, 2)).isTrue();
+        assertThat(index.add(3, 5, 2)).isFalse();
+        assertThat(find(5)).containsExactlyInAnyOrder(1, 2);
     }
 
     @Test

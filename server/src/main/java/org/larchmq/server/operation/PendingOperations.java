@@ -127,7 +127,7 @@ final class PendingOperations {
     }
 
     private static Outcome wouldCancel(Call call, MessageId id) {
-        Schedule.Outcome found = call.services().node().ask(shard -> shard.delayedOutcome(id));
+        Schedule.Outcome found = call.services().node().read(shard -> shard.delayedOutcome(id));
         refuseDueOrUnknown(id, Json.word(found));
         if (found == Schedule.Outcome.CANCELLED) return Outcome.of("Would do nothing: " + id + " is cancelled already");
         return Outcome.of("Would cancel " + id, 1).withSample(Samples.ofDelayed(call, id));

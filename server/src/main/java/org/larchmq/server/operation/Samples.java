@@ -58,7 +58,7 @@ final class Samples {
 
     /** For operators only. Returns the one message, or none when it cannot be read. */
     static List<MessageView> ofDelayed(Call call, MessageId id) {
-        Optional<StoredView> found = call.services().node().ask(shard -> shard.delayedMessage(id, PREVIEW_BYTES));
+        Optional<StoredView> found = call.services().node().read(shard -> shard.delayedMessage(id, PREVIEW_BYTES));
         return found.stream().map(Samples::view).toList();
     }
 
