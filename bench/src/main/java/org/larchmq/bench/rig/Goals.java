@@ -39,6 +39,23 @@ final class Goals {
                 pingMicros.getValueAtPercentile(99) / 1e3);
     }
 
+    /**
+     * The goal for the median of ratios, each from two neighbouring turns. The text gives its 95 % interval: the true median lies
+     * within √n ranks of the measured one.
+     *
+     * @param what such as "keys, compared with none"
+     */
+    static Goal ratio(String what, List<Double> ratios, double least) {
+        List<Double> sorted = ratios.stream().sorted().toList();
+        int outside = (int) Math.max(0, (sorted.size() - 1) / 2.0 - Math.sqrt(sorted.size()));
+        double low = sorted.get(outside);
+        double high = sorted.get(sorted.size() - 1 - outside);
+        double median = median(sorted);
+        String text = "%s: %.3f (%.3f to %.3f); at least %.2f";
+        if (low < least && least <= high) text += ", which is within the noise";
+        return Goal.of(median >= least, text, what, median, low, high, least);
+    }
+
     /** Returns the upper one of two in the middle. */
     static <T extends Comparable<T>> T median(List<T> values) {
         return values.stream().sorted().toList().get(values.size() / 2);

@@ -9,6 +9,7 @@ import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,17 +18,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.larchmq.bench.rig.BusinessTransactions.Mishap;
 import org.larchmq.bench.rig.BusinessTransactions.Moment;
 import org.larchmq.bench.rig.BusinessTransactions.Plan;
 import org.larchmq.bench.rig.Goals.Goal;
 import org.larchmq.bench.support.Jndi;
-import org.larchmq.jms.extension.Decision;
-import org.larchmq.jms.extension.HalfMessage;
 import org.larchmq.jms.extension.LarchExtensions;
-import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.jms.extension.Outcome;
 import org.larchmq.jms.extension.TransactionalProducer;
 import picocli.CommandLine.Command;
@@ -42,7 +39,8 @@ import picocli.CommandLine.Option;
 final class HalfMessages extends Rig {
     private static final String GROUP = "rig";
     private static final long EXECUTE_TIMEOUT_MILLIS = 1_000;
-    private static final int ROUNDS = 5;
+    private static final int WARM_UP_ROUNDS = 15;
+    private static final Duration TURN = Duration.ofMillis(500);
     private static final int QUEUES = 3;
     private static final long RECEIVE_MILLIS = 500;
     private static final int LIMIT_SECONDS = 300;
@@ -63,8 +61,8 @@ final class HalfMessages extends Rig {
     @Option(names = "--kills", defaultValue = "10", description = "kill -9 of the broker, while they send")
     private int kills;
 
-    @Option(names = "--measure", defaultValue = "2", description = "seconds of each measurement of rates; 0 for none")
-    private int measureSeconds;
+    @Option(names = "--rounds", defaultValue = "31", description = "of the measurement of rates; 0 for none")
+    private int rounds;
 
     @Option(
             names = "--undecided",
@@ -98,7 +96,7 @@ final class HalfMessages extends Rig {
         factory = Jndi.connectionFactory(
                 jndiFactory, "failover:(" + spec.url() + ")?maxReconnectDelay=200", "ConnectionFactory");
         BrokerProcess broker = startBroker(spec);
-        if (measureSeconds > 0) {
+        if (rounds > 0) {
             for (int threads : new int[] {1, 64}) measure(threads);
         }
         if (messages > 0) broker = decide(broker, spec);
@@ -191,64 +189,21 @@ final class HalfMessages extends Rig {
 
     // ---- rates
 
-    /** Compares in turns, since the speed of a disk drifts. */
     private void measure(int threads) throws InterruptedException {
+        List<Double> plain = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < ROUNDS; round++) {
-            double plain = rate(threads, (context, queue) -> {
-                var producer = context.createProducer();
-                return () -> producer.send(queue, "x");
-            });
-            double halves = rate(threads, (context, queue) -> {
-                TransactionalProducer producer = LarchExtensions.of(context).transactional("rate", new Always());
-                return () -> requireCommitted(producer.send(queue, context.createTextMessage("x"), null));
-            });
-            say("%d senders: %,.0f persistent sends/s, %,.0f half messages/s", threads, plain, halves);
-            ratios.add(halves / plain);
-        }
-        double ratio = Goals.median(ratios);
-        goals.judge(
-                this,
-                Goal.of(ratio >= 0.45, "%d senders reach %.2f of persistent sends (at least 0.45)", threads, ratio));
-    }
-
-    private static void requireCommitted(Outcome outcome) {
-        if (!outcome.isCommitted()) throw new RigException("a commit was answered with " + outcome);
-    }
-
-    private interface Sender {
-        Runnable of(JMSContext context, Queue queue);
-    }
-
-    private double rate(int threads, Sender sender) throws InterruptedException {
-        LongAdder count = new LongAdder();
-        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        long end = warm + TimeUnit.SECONDS.toNanos(measureSeconds);
-        List<Thread> running = threads(threads, number -> {
-            try (JMSContext context = factory.createContext()) {
-                Runnable send = sender.of(context, context.createQueue("rate"));
-                while (System.nanoTime() < end) {
-                    send.run();
-                    if (System.nanoTime() > warm) count.increment();
-                }
+        try (HalfRates rates = new HalfRates(factory, threads)) {
+            for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {
+                double sends = rates.plain(TURN);
+                double halves = rates.halves(TURN);
+                if (round < 1) continue;
+                if (sends == 0) throw new RigException("nothing was sent in " + TURN.toMillis() + " ms");
+                plain.add(sends);
+                ratios.add(halves / sends);
             }
-        });
-        for (Thread thread : running) thread.join();
-        if (!wrong.isEmpty()) throw new RigException(wrong.get(0));
-        if (count.sum() == 0) throw new RigException("nothing was sent in " + measureSeconds + " s");
-        return count.sum() / (double) measureSeconds;
-    }
-
-    private static final class Always implements LocalTransactionListener {
-        @Override
-        public Decision execute(HalfMessage half, Object argument) {
-            return Decision.COMMIT;
         }
-
-        @Override
-        public Decision check(HalfMessage half) {
-            return Decision.COMMIT;
-        }
+        say("%d senders: %,.0f persistent sends/s", threads, Goals.median(plain));
+        goals.judge(this, Goals.ratio("half messages of " + threads + " senders, compared with those", ratios, 0.45));
     }
 
     // ---- half messages

@@ -1,24 +1,21 @@
 package org.larchmq.bench.rig;
 
-import jakarta.jms.BytesMessage;
-import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.larchmq.bench.rig.KeyedSpeed.Load;
 import org.larchmq.bench.rig.RecordedSession.Sending;
 import org.larchmq.bench.support.DurationConverter;
 import org.larchmq.bench.support.Jndi;
 import org.larchmq.checker.AckMode;
 import org.larchmq.checker.HistoryWriter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -32,8 +29,11 @@ final class Ordered extends Rig {
     private static final int UNIT = 5;
     private static final long JOIN_MILLIS = 60_000;
     private static final int PRODUCERS = 4;
-    private static final int LIMIT_SECONDS = 300;
-    private static final int COMMIT_EVERY = 500;
+    private static final int BLOCKED_SECONDS = 30;
+    private static final int WARM_UP_ROUNDS = 2;
+    private static final String KEY = "JMSXGroupID", NO_KEY = "number";
+    /** Goals for the speed with keys; and with failures too, or with one key. */
+    private static final double LEAST = 0.9, LEAST_HARD = 0.8;
     /** A consumer that comes and goes is there for so many units of work at most. */
     private static final int SHORT_LIFE = 50;
 
@@ -56,17 +56,11 @@ final class Ordered extends Rig {
     @Option(names = "--messages", defaultValue = "200000", description = "of each load that is measured; 0: none is")
     private int messages;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "of the measured loads")
+    @Option(names = "--rounds", defaultValue = "11", description = "of the measured loads")
     private int rounds;
 
     @Option(names = "--size", defaultValue = "256", description = "bytes of a body")
     private int sizeBytes;
-
-    @Option(names = "--least", defaultValue = "0.9", description = "of the speed without keys, that keys must reach")
-    private double least;
-
-    @Option(names = "--least-hard", defaultValue = "0.8", description = "as --least, for failures and for one key")
-    private double leastHard;
 
     @Option(
             names = "--blocked",
@@ -75,7 +69,8 @@ final class Ordered extends Rig {
                     "messages of a key that is blocked for 30 s, while the latency of others is measured; 0: it is not")
     private int blocked;
 
-    private static final int BLOCKED_SECONDS = 30;
+    @Mixin
+    private Goals goals;
 
     private String url;
 
@@ -86,7 +81,7 @@ final class Ordered extends Rig {
         BrokerProcess broker = startBroker(spec);
         if (!time.isZero()) keepOrder(figures(spec));
         if (blocked > 0) blockKey();
-        if (messages > 0) {
+        if (messages > 0 && rounds > 0) {
             broker.stop(STOP_LIMIT);
             broker = startBroker(
                     spec.with(MixedLoad.WITHOUT_WAITS)); // the time of a load would be that of its last waits
@@ -183,100 +178,45 @@ final class Ordered extends Rig {
 
     // ---- speed
 
-    /** What empties a queue. @param keyOf the key of each message; null for none */
-    private record Load(String name, IntFunction<String> keyOf, int readers, int failing) {}
+    /** One way to measure the messages per second of a load. */
+    private interface Speed {
+        double of(Load load) throws JMSException, InterruptedException;
+    }
 
-    /**
-     * Each load in turn, several times over, since a busy machine is not equally fast for long. The first time warms up.
-     *
-     * <p>Failures with keys are compared with the load that has neither, and with failures alone: without keys, recover() takes back all that the
-     * consumer was sent ahead, and not only what is behind the failed message in its key.
-     */
     private void measure() throws JMSException, InterruptedException {
+        var speed = new KeyedSpeed(
+                Jndi.connectionFactory(jndiFactory, url, "ConnectionFactory"), random, messages, sizeBytes);
+        compare("beside " + PRODUCERS + " producers", load -> speed.flowing(load, PRODUCERS));
+        compare("from a full queue", speed::drained);
+    }
+
+    /** Measures each load in turn, several times over, since a busy machine is not equally fast for long. */
+    private void compare(String how, Speed speed) throws JMSException, InterruptedException {
         IntFunction<String> many = i -> "k" + i % keys;
-        List<Load> loads = List.of(
-                new Load("without keys", i -> null, consumers, 0),
-                new Load("with keys", many, consumers, 0),
-                new Load("with failures and keys", many, consumers, failingPercent),
-                new Load("one consumer", i -> null, 1, 0),
-                new Load("one key", i -> "k", consumers, 0),
-                new Load("with failures, without keys", i -> null, consumers, failingPercent));
-        double[][] speeds = new double[loads.size()][rounds];
-        for (int round = -1; round < rounds; round++) {
-            for (int i = 0; i < loads.size(); i++) {
-                double speed = drained(loads.get(i), "ordered-" + i + "-" + (round + 1));
-                if (round >= 0) speeds[i][round] = speed;
+        Load none = new Load("no keys", NO_KEY, many, consumers, 0);
+        Load keyed = new Load("keys", KEY, many, consumers, 0);
+        Load failing = new Load("keys with failures", KEY, many, consumers, failingPercent);
+        Load oneConsumer = new Load("one consumer", NO_KEY, many, 1, 0);
+        Load oneKey = new Load("one key", KEY, i -> "k", consumers, 0);
+        List<Load> loads = List.of(keyed, none, failing, oneConsumer, oneKey); // each beside what it is compared with
+        Map<Load, List<Double>> rates = new LinkedHashMap<>();
+        for (int round = 1 - WARM_UP_ROUNDS; round <= rounds; round++) {
+            for (Load load : loads) {
+                double perSecond = speed.of(load);
+                if (round >= 1)
+                    rates.computeIfAbsent(load, first -> new ArrayList<>()).add(perSecond);
             }
         }
-        double[] medians = new double[loads.size()];
-        for (int i = 0; i < medians.length; i++) {
-            Arrays.sort(speeds[i]);
-            medians[i] = speeds[i][rounds / 2];
-            say(
-                    "%s: %,.0f messages/s (%,.0f to %,.0f)",
-                    loads.get(i).name, medians[i], speeds[i][0], speeds[i][rounds - 1]);
-        }
-        double keyed = medians[1] / medians[0];
-        double failing = medians[2] / medians[0];
-        double oneKey = medians[4] / medians[3];
-        say("keys %.2f of the speed without, with failures %.2f; one key %.2f of one consumer", keyed, failing, oneKey);
-        say("with failures on both sides, keys %.2f of the speed without", medians[2] / medians[5]);
-        if (keyed < least) failed("with keys less than %.2f of the speed without", least);
-        if (failing < leastHard) failed("with failures less than %.2f of the speed without", leastHard);
-        if (oneKey < leastHard) failed("one key has less than %.2f of the speed of one consumer", leastHard);
+        rates.forEach((load, all) -> say("%s, %s: %,.0f messages/s", how, load.name(), Goals.median(all)));
+        judge(how, keyed, none, rates, LEAST);
+        judge(how, failing, none, rates, LEAST_HARD);
+        judge(how, oneKey, oneConsumer, rates, LEAST_HARD);
     }
 
-    /** Messages/s at which consumers empty a queue. */
-    private double drained(Load load, String queue) throws JMSException, InterruptedException {
-        fill(queue, load.keyOf);
-        CountDownLatch left = new CountDownLatch(messages);
-        List<Connection> connections = new ArrayList<>();
-        for (int i = 0; i < load.readers; i++) connections.add(reader(queue, left, load.failing));
-        long start = System.nanoTime();
-        for (Connection connection : connections) connection.start();
-        boolean isDone = left.await(LIMIT_SECONDS, TimeUnit.SECONDS);
-        double seconds = (System.nanoTime() - start) / 1e9;
-        for (Connection connection : connections) connection.close();
-        if (!isDone) throw new RigException(load.name + ": " + left.getCount() + " messages did not come");
-        return messages / seconds;
-    }
-
-    private Connection connect() throws JMSException {
-        return Jndi.connectionFactory(jndiFactory, url, "ConnectionFactory").createConnection();
-    }
-
-    private void fill(String queue, IntFunction<String> keyOf) throws JMSException {
-        try (Connection connection = connect();
-                Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
-            MessageProducer producer = session.createProducer(session.createQueue(queue));
-            for (int i = 0; i < messages; i++) {
-                BytesMessage message = session.createBytesMessage();
-                message.writeBytes(new byte[sizeBytes]);
-                String key = keyOf.apply(i);
-                message.setStringProperty(key == null ? "number" : "JMSXGroupID", key == null ? "k" + i % keys : key);
-                producer.send(message);
-                if (i % COMMIT_EVERY == COMMIT_EVERY - 1) session.commit();
-            }
-            session.commit();
-        }
-    }
-
-    private Connection reader(String queue, CountDownLatch left, int failing) throws JMSException {
-        Connection connection = connect();
-        Random dice = new Random(random.nextLong());
-        Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-        session.createConsumer(session.createQueue(queue)).setMessageListener(message -> {
-            if (dice.nextInt(100) >= failing) left.countDown();
-            else recover(session);
-        });
-        return connection;
-    }
-
-    private static void recover(Session session) {
-        try {
-            session.recover();
-        } catch (JMSException e) {
-            throw new IllegalStateException(e);
-        }
+    private void judge(String how, Load load, Load other, Map<Load, List<Double>> rates, double least) {
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round < rounds; round++)
+            ratios.add(rates.get(load).get(round) / rates.get(other).get(round));
+        goals.judge(this, Goals.ratio(how + ", " + load.name() + " compared with " + other.name(), ratios, least));
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.larchmq.bench.perf.Traffic;
-import org.larchmq.bench.rig.Goals.Goal;
 import org.larchmq.bench.support.DurationConverter;
 import org.larchmq.bench.support.Jndi;
 import picocli.CommandLine.Command;
@@ -118,20 +117,10 @@ final class SecurityCost extends Rig {
             withTls.add(tls / guarded);
             say("%s round %2d   open %,7.0f/s   permissions %,7.0f/s   TLS %,7.0f/s", part, round, open, guarded, tls);
         }
-        goals.judge(this, goal(part + " with permissions", withPermissions, LEAST_WITH_PERMISSIONS));
-        goals.judge(this, goal(part + " with TLS", withTls, LEAST_WITH_TLS));
-    }
-
-    /** The true median lies within √n ranks of the measured one with a probability of about 95 %. */
-    private static Goal goal(String what, List<Double> ratios, double least) {
-        List<Double> sorted = ratios.stream().sorted().toList();
-        int outside = (int) Math.max(0, (sorted.size() - 1) / 2.0 - Math.sqrt(sorted.size()));
-        double low = sorted.get(outside);
-        double high = sorted.get(sorted.size() - 1 - outside);
-        double median = Goals.median(sorted);
-        String text = "%s has %.3f of the rate without (%.3f to %.3f); at least %.2f";
-        if (low < least && least <= high) text += ", which is within the noise";
-        return Goal.of(median >= least, text, what, median, low, high, least);
+        goals.judge(
+                this,
+                Goals.ratio(part + " with permissions, compared with none", withPermissions, LEAST_WITH_PERMISSIONS));
+        goals.judge(this, Goals.ratio(part + " with TLS, compared with none", withTls, LEAST_WITH_TLS));
     }
 
     private double sentPerSecond(Side side, Part part) throws InterruptedException, JMSException {
