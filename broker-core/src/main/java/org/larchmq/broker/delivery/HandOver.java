@@ -43,7 +43,7 @@ final class HandOver {
         this.notAskedBelow = filter == null ? null : new long[Destination.PRIORITIES];
     }
 
-    /** Whether the subscription wants a message that is about to be kept in memory. */
+    /** Whether the subscription wants a message that is about to be kept in memory or logged. */
     boolean wants(ByteBuffer buffer, int at, String publisher) {
         if (filter == null) return true;
         if (!dispatcher.isWorkUsedUp()) return filter.wants(buffer, at, 1, publisher);

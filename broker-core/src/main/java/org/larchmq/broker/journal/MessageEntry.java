@@ -7,7 +7,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.MessageRef;
 
 /**
- * Entries that carry a message, or part of one.
+ * Entries that carry a message, part of one, or only its id.
  *
  * <p>{@code publisher}: client id of the sender, or a name that its connection has in this process; there when a
  * subscription of the topic leaves out what its own client publishes.
@@ -45,8 +45,13 @@ public sealed interface MessageEntry extends Entry {
             "as MESSAGE_STORED, of an open transaction or prepared branch; in place of queueOffset its former"
                     + " physicalOffset",
             StagedMoved::decode);
+    EntryKind MESSAGE_UNWANTED = new EntryKind(
+            32,
+            "MESSAGE_UNWANTED",
+            "producerId 8, sequence 8: no subscription of its topic wanted this message, which counts as stored",
+            MessageUnwanted::decode);
 
-    List<EntryKind> KINDS = List.of(MESSAGE_STORED, LARGE_PART, MESSAGE_MOVED, STAGED_MOVED);
+    List<EntryKind> KINDS = List.of(MESSAGE_STORED, LARGE_PART, MESSAGE_MOVED, STAGED_MOVED, MESSAGE_UNWANTED);
 
     /**
      * A message was stored: for its destination at once, or when its transaction commits.
@@ -279,21 +284,43 @@ public sealed interface MessageEntry extends Entry {
         }
     }
 
-    /** The message; null for a part of one. */
+    /** No subscription of a topic wanted a message. Its id is logged, so that its producer's sequences have no gap (decision 45). */
+    record MessageUnwanted(long producerId, long sequence) implements MessageEntry {
+        @Override
+        public EntryKind kind() {
+            return MESSAGE_UNWANTED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putLong(producerId).putLong(sequence);
+        }
+
+        @Override
+        public MessageRef message() {
+            return null;
+        }
+
+        static MessageUnwanted decode(ByteReader in) {
+            return new MessageUnwanted(in.getLong(), in.getLong());
+        }
+    }
+
+    /** The message; null for a part or the id of one. */
     MessageRef message();
 
     @Override
     default ByteBuffer bulk() {
-        return message().buffer();
+        return message() == null ? null : message().buffer();
     }
 
     @Override
     default int bulkAt() {
-        return message().at();
+        return message() == null ? 0 : message().at();
     }
 
     @Override
     default int bulkBytes() {
-        return message().size();
+        return message() == null ? 0 : message().size();
     }
 }

@@ -1,5 +1,7 @@
 package org.larchmq.broker.send;
 
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
@@ -39,6 +41,13 @@ public final class MessageWriter {
         String publisher = destination.hasNoLocalSubscriptions() ? client.publisher() : null;
         append(client, stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message));
         reserveDelivery(destination, priority);
+    }
+
+    /** Logs only the id of a message that nobody wants, and that only if its producer may send it again. */
+    void discard(Client client, Destination topic, MessageRef message) {
+        long producerId = message.producerId();
+        if (message.isTracked()) appendFor(client, producerId, new MessageUnwanted(producerId, message.sequence()));
+        topic.count(Traffic.Event.IN, 1);
     }
 
     /** Stores a message that becomes visible at its delivery time. */

@@ -66,6 +66,8 @@ public final class SessionSends {
         if (delayed) {
             writer.storeDelayed(client, destination, message);
             sends.delayed.start();
+        } else if (survives && isUnwanted(destination, message)) {
+            writer.discard(client, destination, message);
         } else {
             writer.store(client, destination, message);
         }
@@ -73,6 +75,11 @@ public final class SessionSends {
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
         cycle.schedule();
+    }
+
+    /** The body of a large message is in the log already. */
+    private boolean isUnwanted(Destination destination, MessageRef message) {
+        return destination.isTopic() && !message.isLarge() && !destination.mayWant(message, client.publisher());
     }
 
     private boolean isKeptInMemory(Destination destination, MessageRef message) {

@@ -1,5 +1,6 @@
 package org.larchmq.broker.state;
 
+import org.larchmq.message.MessageRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.broker.loop.Earnings;
@@ -112,6 +113,14 @@ public final class Destination {
     /** Whether a subscription wants to know who published. */
     public boolean hasNoLocalSubscriptions() {
         return noLocalSubscriptions > 0;
+    }
+
+    /** False only when the selectors and noLocal of all its subscriptions turn a message down. */
+    public boolean mayWant(MessageRef message, String publisher) {
+        for (int i = 0; i < subscriptions.size(); i++) {
+            if (subscriptions.get(i).wants(message.buffer(), message.at(), publisher)) return true;
+        }
+        return false;
     }
 
     /** A queue's one subscription. */

@@ -11,7 +11,7 @@ import java.util.Queue;
  * @param <W> who hands out the subscription's messages
  */
 public final class Interest<W> {
-    /** Says whether a subscription wants a message. Asked before the message is kept in memory. */
+    /** Says whether a subscription wants a message. Asked before the message is kept in memory or logged. */
     public interface Filter {
         /** @param publisher who sent the message; null when no subscription asks for that */
         boolean wants(ByteBuffer buffer, int at, String publisher);

@@ -1,5 +1,6 @@
 package org.larchmq.broker.state;
 
+import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import java.util.List;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.MessageEntry;
@@ -40,6 +41,8 @@ final class Messages {
         if (entry instanceof MessageStored stored) store(physicalOffset, entryBytes, stored);
         else if (entry instanceof MessageMoved moved) move(physicalOffset, entryBytes, moved);
         else if (entry instanceof StagedMoved moved) move(physicalOffset, entryBytes, moved);
+        else if (entry instanceof MessageUnwanted unwanted)
+            duplicates.stored(physicalOffset, unwanted.producerId(), unwanted.sequence());
         else if (!(entry instanceof MessageEntry.LargePart))
             throw ShardState.noRule(entry); // its message names the parts
     }

@@ -124,7 +124,7 @@ public final class Subscription {
         interest = stated;
     }
 
-    /** Whether a message is to be kept in memory for it. */
+    /** Whether a message is to be kept for it; true when delivery has not said yet what it wants. */
     boolean wants(ByteBuffer buffer, int at, String publisher) {
         return interest == null || interest.wants(buffer, at, publisher);
     }
