@@ -1,5 +1,8 @@
 package org.larchmq.bench.rig;
 
+import picocli.CommandLine.Mixin;
+import jakarta.jms.ConnectionFactory;
+import java.time.Duration;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
@@ -27,7 +30,8 @@ import picocli.CommandLine.Option;
         description =
                 "A deep queue whose messages have tags, and a consumer per tag, by selector: each must get its own,"
                         + " in order, and pass over the others fast. Before that one consumer alone passes over all of"
-                        + " them, in the queue and in a durable subscription of a topic.")
+                        + " them, in the queue and in a durable subscription of a topic. At the end, what it costs the"
+                        + " sender of a topic that a subscriber of one tag is durable.")
 final class TaggedQueue extends Rig {
     private static final int UNIT = 500;
     private static final int LIMIT_SECONDS = 300;
@@ -63,6 +67,14 @@ final class TaggedQueue extends Rig {
             description = "how often one consumer passes over all messages; 0: never")
     private int passes;
 
+    @Option(names = "--topic-rounds", defaultValue = "31", description = "of the comparison of subscribers; 0 for none")
+    private int topicRounds;
+
+    @Mixin
+    private Goals goals;
+
+    private static final int WARM_UP_ROUNDS = 10;
+    private static final Duration TURN = Duration.ofMillis(500);
     private static final String LAST = "last";
     private static final String TAGGED = "queue:tagged";
 
@@ -89,6 +101,28 @@ final class TaggedQueue extends Rig {
             long least = leastPerSecond * CONSUMERS_OF_LIMIT / Math.max(CONSUMERS_OF_LIMIT, tags);
             if (rates[0] < least) failed("round %d: a consumer was slower than %,d/s", round + 1, least);
         }
+        checkAndStop(broker);
+        if (topicRounds > 0) compareSubscribers();
+    }
+
+    /** Uses a broker that does not wait for its disk: a subscriber that is not durable has no part in that. */
+    private void compareSubscribers() throws JMSException, InterruptedException {
+        BrokerProcess broker = startBroker(broker(work.resolve("topics"), "store.flush=async"));
+        ConnectionFactory factory = Jndi.connectionFactory(jndiFactory, url, "ConnectionFactory");
+        List<Double> rates = new ArrayList<>();
+        List<Double> ratios = new ArrayList<>();
+        try (var plain = new TaggedTopic(factory, false, property, sizeBytes);
+                var durable = new TaggedTopic(factory, true, property, sizeBytes)) {
+            for (int round = 1 - WARM_UP_ROUNDS; round <= topicRounds; round++) {
+                double without = plain.perSecond(TURN);
+                double with = durable.perSecond(TURN);
+                if (round < 1) continue;
+                rates.add(without);
+                ratios.add(with / without);
+            }
+        }
+        say("a topic whose subscriber wants one tag of ten: %,.0f sends/s", Goals.median(rates));
+        goals.judge(this, Goals.ratio("with a durable subscriber, compared with that", ratios, 0.9));
         checkAndStop(broker);
     }
 
