@@ -25,6 +25,7 @@ class HandOverTest {
     @Test
     void whatASubscriptionDoesNotWantIsSettledWithOneEntry() {
         Subscription reds = fixture.durable("prices", "reds", "tag = 'red'");
+        fixture.broker.storeAllOf("prices");
         fixture.send(reds, MANY, true, "blue");
         fixture.send(reds, 1, true, "red");
         long before = logEnd();
@@ -39,6 +40,7 @@ class HandOverTest {
     @Test
     void withoutRoomInTheLogTheUnwantedOnesAreSettledLater() {
         Subscription reds = fixture.durable("prices", "reds", "tag = 'red'");
+        fixture.broker.storeAllOf("prices");
         fixture.send(reds, MANY, true, "blue");
         fixture.fillTheLog();
         fixture.consumer(reds, "");

@@ -50,6 +50,7 @@ class MessagePreviewTest extends QueryFixture {
     void aSubscriptionShowsOnlyWhatItsSelectorWants() {
         client.subscribe(1, "prices", "urgent", SimulatedClient.DURABLE, "JMSPriority = 9", 0, reply -> {});
         client.closeConsumer(1, 0, reply -> {});
+        broker.storeAllOf("prices");
         for (int priority : new int[] {4, 9, 4, 9}) publish("prices", message(true, priority));
         MessageListing listing = administrator.messages();
         assertThat(listing.ofSubscription("shop", "urgent", MessageListing.FIRST, 9, 0)
@@ -65,6 +66,7 @@ class MessagePreviewTest extends QueryFixture {
     void aNoLocalSubscriptionDoesNotShowItsOwnersMessages() {
         client.subscribe(1, "prices", "others", SimulatedClient.DURABLE | SimulatedClient.NO_LOCAL, "", 0, reply -> {});
         client.closeConsumer(1, 0, reply -> {});
+        broker.storeAllOf("prices");
         publish("prices", message());
         publish("prices", message(false, 4));
         SimulatedClient other = broker.connect("other");

@@ -155,7 +155,9 @@ class KeptExpiredTest {
         client.subscribe(1, "prices", "eu", DURABLE, "region = 'eu'", 0, reply -> {});
         broker.run();
         client.closeConsumer(1, 0, reply -> {});
+        SimulatedClient other = broker.storeAllOf("prices");
         sendExpiring(DestinationKind.TOPIC, "prices", true);
+        other.disconnect();
         seconds(2);
         if (byConsumer) client.subscribe(2, "prices", "eu", DURABLE, "region = 'eu'", 9, reply -> {});
         seconds(60);
@@ -169,12 +171,13 @@ class KeptExpiredTest {
             broker.run();
             client.closeConsumer(i, 0, reply -> {});
         }
+        broker.storeAllOf("prices");
         for (int i = 1; i <= 1000; i++) {
             byte[] message = SimulatedClient.message(7, i, new byte[10], true, 4, clock.currentTimeMillis() + 1_000);
             client.send(client.handle(DestinationKind.TOPIC, "prices"), message, code -> {});
             broker.run();
         }
-        var all = broker.shard.state().find(true, "prices").subscriptions();
+        var all = broker.shard.state().find(true, "prices").subscriptions().subList(0, 40);
         LongSupplier waiting =
                 () -> all.stream().mapToLong(each -> each.unsettled()).sum();
         broker.loop.advance(11_000);

@@ -317,6 +317,7 @@ class KeyedQueueTest extends KeyedQueue {
         assertThat(got(first)).containsExactly(1L);
         second.subscribe(1, "prices", "red", flags, "tag = 'red'", 10, reply -> {});
         publish(2, 3, "red");
+        broker.storeAllOf("prices");
         for (int from = 3; from < 3_003; from += 500) publish(from, from + 500, "blue");
         publish(3_003, 3_004, "red");
         SimulatedClient other = broker.connect();

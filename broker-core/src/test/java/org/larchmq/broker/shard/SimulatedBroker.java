@@ -124,6 +124,14 @@ public final class SimulatedBroker implements LoadedBroker {
         return new SimulatedClient(shard, "", clientId);
     }
 
+    /** Subscribes to a topic and takes nothing, so that its messages are stored even if the test's subscriptions want none. */
+    public SimulatedClient storeAllOf(String topic) {
+        SimulatedClient subscriber = connect("stores-all");
+        subscriber.subscribe(1, topic, "", 0, "", 0, reply -> {});
+        run();
+        return subscriber;
+    }
+
     /** Another connection of the same client. */
     public SimulatedClient connectAgain(SimulatedClient earlier) {
         return new SimulatedClient(shard, earlier.ownName(), "", "");

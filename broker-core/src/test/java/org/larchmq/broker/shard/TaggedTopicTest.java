@@ -36,12 +36,6 @@ class TaggedTopicTest {
         broker.run();
     }
 
-    /** Has every message stored until the broker ends: one that nobody wants is not. */
-    private void anotherWantsAll() {
-        broker.connect().subscribe(1, "news", "", 0, "", 1, reply -> {});
-        broker.run();
-    }
-
     private void powerLoss() {
         disk = disk.afterPowerLoss();
         broker = SimulatedBroker.on(disk, clock);
@@ -63,7 +57,7 @@ class TaggedTopicTest {
     void messagesWithOtherTagsAreNotRead(String selector) {
         subscribe(DURABLE, selector, 1);
         client.closeConsumer(1, Long.MAX_VALUE, reply -> {});
-        anotherWantsAll();
+        broker.storeAllOf("news");
         send(MANY, "red");
         send(1, "blue");
         powerLoss();
@@ -76,7 +70,7 @@ class TaggedTopicTest {
     @Test
     void whatWasPassedOverIsSettled() {
         subscribe(DURABLE, "JMS_LARCH_TAG = 'blue'", 10);
-        anotherWantsAll();
+        broker.storeAllOf("news");
         send(100, "red");
         send(1, "blue");
         send(100, "red");
@@ -93,7 +87,7 @@ class TaggedTopicTest {
     void tagsWhoseHashesAreEqualAreToldApart(int flags) {
         assertThat("Aa").hasSameHashCodeAs("BB");
         subscribe(flags, "JMS_LARCH_TAG = 'Aa'", 10);
-        anotherWantsAll();
+        broker.storeAllOf("news");
         send(1, "BB");
         send(1, "Aa");
         assertThat(delivered()).containsExactly(2L);

@@ -319,6 +319,7 @@ class SubscriptionTest {
     @Test
     void whatASubscriptionDoesNotWantIsNotKeptForIt() {
         subscribe(client, 1, "prices", "eu", DURABLE, "tag = 'red'", CREDIT);
+        broker.storeAllOf("prices");
         for (int i = 1; i <= 3000; i++) publish(publisher, i, true, i % 100 == 0 ? "red" : "blue");
         broker.run();
         assertThat(delivered()).hasSize(30);
