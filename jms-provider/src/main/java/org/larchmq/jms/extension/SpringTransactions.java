@@ -20,6 +20,9 @@ import org.larchmq.jms.internal.half.Knowledge;
  * decide the messages that were joined before that rollback: the broker asks {@link LocalTransactionListener#check}. Spring tells
  * of savepoints from version 6.2 on; with an earlier one, do not join in a nested transaction.
  *
+ * <p>A commit that fails decides nothing either, since the database may have committed without being able to say so.
+ * Join before the commit begins: a callback such as {@code BEFORE_COMMIT} is too late to tell that from a rollback.
+ *
  * <p>Looks for Spring's classes (spring-tx) when it is called: the client does not depend on them.
  */
 public final class SpringTransactions {
@@ -64,6 +67,8 @@ public final class SpringTransactions {
     private static final class EndOfTransaction implements InvocationHandler {
         private final HalfMessage half;
         private boolean mayBeUndone;
+        /** Spring reports most commits that fail as rolled back, also when only the database's answer was lost. */
+        private boolean mayBeCommitted;
 
         EndOfTransaction(HalfMessage half) {
             this.half = half;
@@ -74,6 +79,10 @@ public final class SpringTransactions {
             return switch (method.getName()) {
                 case "afterCompletion" -> {
                     ended((Integer) arguments[0]);
+                    yield null;
+                }
+                case "beforeCommit" -> {
+                    mayBeCommitted = true;
                     yield null;
                 }
                 case "savepointRollback" -> {
@@ -89,10 +98,12 @@ public final class SpringTransactions {
 
         private void ended(int status) {
             half.ended();
-            Knowledge known = status == COMMITTED && !mayBeUndone
-                    ? Knowledge.COMMITTED
-                    : status == ROLLED_BACK ? Knowledge.ROLLED_BACK : Knowledge.UNKNOWN;
-            half.decide(known);
+            half.decide(knowledge(status));
+        }
+
+        private Knowledge knowledge(int status) {
+            if (status == COMMITTED && !mayBeUndone) return Knowledge.COMMITTED;
+            return status == ROLLED_BACK && !mayBeCommitted ? Knowledge.ROLLED_BACK : Knowledge.UNKNOWN;
         }
     }
 }

@@ -9,6 +9,8 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.jms.extension.Decision;
 import org.larchmq.jms.extension.HalfMessage;
 import org.larchmq.jms.extension.LarchExtensions;
@@ -18,6 +20,7 @@ import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.SpringTransactions;
 import org.larchmq.jms.extension.TransactionalProducer;
 import org.larchmq.tck.conformance.AgainstBroker;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -30,7 +33,7 @@ class SpringTransactionsTest extends AgainstBroker {
     /** Of a resource that takes everything, or fails at the commit. */
     private static final class Manager extends AbstractPlatformTransactionManager implements SavepointManager {
         private static final long serialVersionUID = 1;
-        private boolean failsAtCommit;
+        private RuntimeException failureOfCommit;
 
         @Override
         protected Object doGetTransaction() {
@@ -42,7 +45,7 @@ class SpringTransactionsTest extends AgainstBroker {
 
         @Override
         protected void doCommit(DefaultTransactionStatus status) {
-            if (failsAtCommit) throw new TransactionSystemException("thrown by the test");
+            if (failureOfCommit != null) throw failureOfCommit;
         }
 
         @Override
@@ -130,13 +133,21 @@ class SpringTransactionsTest extends AgainstBroker {
         assertHolds(queue, "later");
     }
 
-    @Test
-    void aCommitThatFailsLeavesTheMessageUndecided() throws JMSException {
-        manager.failsAtCommit = true;
+    /** Spring reports the second as a rollback. JpaTransactionManager throws it when the answer to a commit is lost. */
+    static List<RuntimeException> failuresOfACommit() {
+        return List.of(
+                new TransactionSystemException("thrown by the test"),
+                new DataAccessResourceFailureException("thrown by the test"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failuresOfACommit")
+    void aCommitThatFailsLeavesTheMessageUndecided(RuntimeException failure) throws JMSException {
+        manager.failureOfCommit = failure;
         Queue queue = newQueue();
         HalfMessage half = prepare(queue, "perhaps");
         assertThatThrownBy(() -> transaction.executeWithoutResult(status -> SpringTransactions.join(half)))
-                .isInstanceOf(TransactionSystemException.class);
+                .isSameAs(failure);
         assertHolds(queue);
         assertThat(half.commit().isCommitted()).isTrue();
     }
