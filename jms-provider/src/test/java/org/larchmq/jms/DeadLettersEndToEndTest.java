@@ -125,6 +125,33 @@ class DeadLettersEndToEndTest {
         assertThat(dead.redriven()).isZero();
     }
 
+    /** The resource adapter applies a bean's maxDeliveries in this way, before the bean names a cause. */
+    @Test
+    void aCauseThatIsNamedLaterKeepsWhatWasSaidBefore() throws JMSException {
+        Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+        send("bad");
+        Message bad = transacted.createConsumer(orders).receive(SOON);
+        LarchMessages.onReturn(bad).deadLetter("malformed order");
+        LarchMessages.onReturn(bad).cause(new IllegalArgumentException("line 7"));
+        transacted.rollback();
+        Message dead = deadLetter();
+        assertThat(dead).as("the dead letter").isNotNull();
+        assertThat(dead.getStringProperty(REASON)).isEqualTo("malformed order");
+        assertThat(dead.getStringProperty(CAUSE)).isEqualTo("java.lang.IllegalArgumentException: line 7");
+    }
+
+    @Test
+    void aLaterRetryTakesBackADeadLetter() throws JMSException {
+        Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = transacted.createConsumer(orders);
+        send("again");
+        Message message = consumer.receive(SOON);
+        LarchMessages.onReturn(message).deadLetter("malformed order");
+        LarchMessages.onReturn(message).retryAfter(Duration.ZERO);
+        transacted.rollback();
+        assertThat(consumer.receive(SOON).getBody(String.class)).isEqualTo("again");
+    }
+
     @Test
     void aMessageWaitsAsLongAsItIsTold() throws JMSException {
         Session recovering = connection.createSession(Session.CLIENT_ACKNOWLEDGE);

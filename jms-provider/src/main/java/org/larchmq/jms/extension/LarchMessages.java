@@ -7,7 +7,6 @@ import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.message.LarchMessage;
-import org.larchmq.jms.internal.message.ReturnNotes;
 
 /**
  * Sets the properties of a message that ask for an extension, and returns the message. Works with messages of any
@@ -70,9 +69,7 @@ public final class LarchMessages {
      */
     public static OnReturn onReturn(Message message) {
         Object received = Unchecked.get(() -> message.getObjectProperty(ExtensionProperties.MESSAGE));
-        if (received instanceof LarchMessage ours && ours.noteForReturn(ReturnNotes.Note.NOTHING)) {
-            return new OnReturn(ours);
-        }
+        if (received instanceof LarchMessage ours && ours.canBeGivenBack()) return new OnReturn(ours);
         throw Unchecked.of(JmsErrors.illegalArgument(
                 "only a message that a consumer of LarchMQ has received can be given back, and this one was not: "
                         + message));

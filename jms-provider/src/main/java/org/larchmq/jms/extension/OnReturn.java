@@ -12,13 +12,13 @@ import org.larchmq.jms.internal.message.ReturnNotes;
  * Says what happens to a received message if it is given back: by a rollback, by recover, by closing its session, or because
  * its listener throws. Has no effect on a message that is acknowledged or committed. See {@link LarchMessages#onReturn}.
  *
- * <p>Each call adds to the ones before. Use it in the thread that has the message.
+ * <p>Each call adds to what was said about this delivery before, also through another {@code OnReturn}. Of {@link
+ * #retryAfter} and {@link #deadLetter} the later one counts. Use it in the thread that has the message.
  */
 public final class OnReturn {
     private static final Duration LONGEST = Duration.ofDays(30);
 
     private final LarchMessage message;
-    private ReturnNotes.Note note = ReturnNotes.Note.NOTHING;
 
     OnReturn(LarchMessage message) {
         this.message = message;
@@ -34,7 +34,7 @@ public final class OnReturn {
             throw Unchecked.of(JmsErrors.illegalArgument(
                     "a message can wait from 0 to 30 days before its next attempt, not " + delay));
         }
-        return say(new ReturnNotes.Note(delay.toMillis(), note.deadLetterReason(), note.cause()));
+        return say(new ReturnNotes.Note(delay.toMillis(), "", said().cause()));
     }
 
     /**
@@ -46,18 +46,21 @@ public final class OnReturn {
         if (reason.isBlank()) {
             throw Unchecked.of(JmsErrors.illegalArgument("a message is given up for a reason; say it in a few words"));
         }
-        return say(new ReturnNotes.Note(note.retryAfterMillis(), reason, note.cause()));
+        return say(new ReturnNotes.Note(said().retryAfterMillis(), reason, said().cause()));
     }
 
     /** Says what has failed: JMS_LARCH_DEAD_LETTER_CAUSE, if the message is given up. */
     public OnReturn cause(Throwable thrown) {
         Objects.requireNonNull(thrown, "thrown");
         return say(new ReturnNotes.Note(
-                note.retryAfterMillis(), note.deadLetterReason(), ApplicationFailures.describe(thrown)));
+                said().retryAfterMillis(), said().deadLetterReason(), ApplicationFailures.describe(thrown)));
+    }
+
+    private ReturnNotes.Note said() {
+        return message.returnNote();
     }
 
     private OnReturn say(ReturnNotes.Note changed) {
-        note = changed;
         message.noteForReturn(changed);
         return this;
     }

@@ -27,6 +27,7 @@ public class LarchMessage extends MessageHeaders {
     private Receipt receipt;
     private Delivery delivery; // null for a message that was made here
     private ReturnNotes returnNotes;
+    private ReturnNotes.Note returnNote = ReturnNotes.Note.NOTHING;
     private int afterLosses;
     private long sequence;
 
@@ -54,11 +55,20 @@ public class LarchMessage extends MessageHeaders {
         sequence = itsSequence;
     }
 
-    /** Says what is to happen if the message is given back; false for one that was not received by a consumer. */
-    public final boolean noteForReturn(ReturnNotes.Note note) {
-        if (returnNotes == null) return false;
+    /** Whether a consumer has received the message. */
+    public final boolean canBeGivenBack() {
+        return returnNotes != null;
+    }
+
+    /** Returns what {@link #noteForReturn} was told last. */
+    public final ReturnNotes.Note returnNote() {
+        return returnNote;
+    }
+
+    /** Says what is to happen if the message is given back. Call only when it {@link #canBeGivenBack}. */
+    public final void noteForReturn(ReturnNotes.Note note) {
+        returnNote = note;
         returnNotes.note(afterLosses, sequence, note);
-        return true;
     }
 
     // Overridden by the kinds of messages.
