@@ -14,8 +14,9 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.message.ErrorCode;
 
 /**
- * Applies changed rules to open sessions: ends those of removed users, and consumers that have lost their permission.
- * Requests and messages need no review, because each is checked against the current rules. Shard thread only.
+ * Applies changed rules to open sessions: ends those of removed users, and consumers and open branches that have lost
+ * their permission. Requests and messages need no review, because each is checked against the current rules.
+ * Shard thread only.
  */
 public final class AccessReview {
     private static final int INTERVAL_MILLIS = 100;
@@ -64,7 +65,7 @@ public final class AccessReview {
             client.output().close(ErrorCode.AUTHENTICATION, Guard.whyRemoved(client));
             return;
         }
-        session.consumers().endForbidden();
+        session.endForbidden();
         for (Consumer consumer : session.consumers().all()) {
             if (holdsForbidden(session, consumer) && settling.add(consumer))
                 cycle.runLater(SECONDS_TO_SETTLE * 1000L, () -> closeUnlessSettled(session, consumer));

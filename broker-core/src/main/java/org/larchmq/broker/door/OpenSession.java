@@ -262,7 +262,7 @@ public final class OpenSession implements BrokerSession {
     public void endBranch(
             int requestId, BranchId branch, BranchStart.End how, Deliveries acknowledged, Messages messages) {
         long before = begin();
-        branches.end(transactions, requestId, branch, how, settlements.collect(acknowledged), messages);
+        branches.end(transactions, requestId, branch, how, acknowledged, messages);
         consumers.forgetEmptyHanded();
         end(before);
     }
@@ -359,6 +359,12 @@ public final class OpenSession implements BrokerSession {
         destinations.ended();
         destinations.guard().ended();
         cycle.schedule();
+    }
+
+    /** Ends the consumers and open branches that the current rules do not allow. */
+    void endForbidden() {
+        consumers.endForbidden();
+        branches.rollBackForbidden(transactions);
     }
 
     // ---- for looking at

@@ -11,6 +11,7 @@ import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.state.PreparedBranch;
@@ -113,8 +114,9 @@ public final class Branches {
             int requestId,
             BranchId id,
             BranchStart.End how,
-            Settling acknowledged,
+            Deliveries acknowledged,
             Messages messages) {
+        Settling collected = session.collect(acknowledged);
         Client client = session.client();
         OpenBranch branch = visible(client, id);
         boolean isUnderWay = branch != null && branch.isWorkedForBy(session);
@@ -130,10 +132,8 @@ public final class Branches {
         if (how != BranchStart.End.SUSPENDED) branch.workEnds(session);
         if (session.lateWork.isUnderWay(id)) open.rollBack(branch, "work for an earlier branch of this id goes on");
         if (!branch.isRolledBack()) add(branch, session, messages);
-        if (!branch.isRolledBack()) {
-            branch.holdings.takeOver(acknowledged);
-            if (!fitsOneEntry(branch)) open.rollBack(branch, Transactions.TOO_LARGE);
-        }
+        if (!branch.isRolledBack()) open.received(branch, session.handOver(acknowledged, collected, branch.holdings));
+        if (!branch.isRolledBack() && !fitsOneEntry(branch)) open.rollBack(branch, Transactions.TOO_LARGE);
         if (branch.isRolledBack()) {
             refuseRolledBack(client, requestId, branch);
             return;
@@ -287,6 +287,11 @@ public final class Branches {
         }
         Answer branches = new Answer.PreparedBranches(found, isAll ? 0 : last);
         answerWhenCommitted(client, requestId, branches);
+    }
+
+    /** See {@link OpenBranches#rollBackForbidden}. */
+    public void rollBackForbidden(SessionTransactions session) {
+        open.rollBackForbidden(session);
     }
 
     /** A session ends in order. To be called before {@link #ended}. */

@@ -1,7 +1,9 @@
 package org.larchmq.broker.transaction;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.larchmq.broker.delivery.BranchHoldings;
 import org.larchmq.message.BranchId;
 
@@ -11,6 +13,8 @@ final class OpenBranch {
     final String user;
     final BranchHoldings holdings;
     final OpenTransaction staged = OpenTransaction.ofBranch();
+    /** Where its holdings are from. */
+    final Set<BranchSource> sources = new HashSet<>(0);
     /** Sessions that have worked for it, and how much of their work has begun and not ended. */
     private final Map<SessionTransactions, Integer> participants = new HashMap<>();
     /** Why nothing is left of it but the memory; null while it can be prepared. */

@@ -1,5 +1,6 @@
 package org.larchmq.broker.transaction;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The branches that are not prepared: they end with the first session that worked for them, with their time-out, or when
- * the disk is short and nothing comes for them. Shard thread only.
+ * The branches that are not prepared: they end with the first session that worked for them, with their time-out,
+ * with the permission for what they have received, or when the disk is short and nothing comes for them.
+ * Shard thread only.
  *
  * <pre>
  * | state       | becomes                                                                                  |
@@ -95,6 +97,7 @@ final class OpenBranches {
      * branch's, whoever ends it. To be called before {@link #ended}.
      */
     void left(SessionTransactions session) {
+        rollBackForbidden(session); // a review that is under way may have passed the others already
         session.branches.removeIf(branch -> branch.leave(session));
     }
 
@@ -106,6 +109,33 @@ final class OpenBranches {
             if (!branch.hasParticipants()) forget(branch);
         }
         session.branches.clear();
+    }
+
+    // ---- permissions
+
+    /** Notes the sources of what a branch has just taken over, and rolls it back if one of them is forbidden. */
+    void received(OpenBranch branch, List<BranchSource> sources) {
+        branch.sources.addAll(sources);
+        rollBackIfForbidden(branch, sources);
+    }
+
+    /**
+     * Rolls back the session's branches that hold messages which their receiver may not consume any more. Otherwise a
+     * client could keep those from other consumers for good, by never ending the branch or by preparing it.
+     */
+    void rollBackForbidden(SessionTransactions session) {
+        for (OpenBranch branch : session.branches) rollBackIfForbidden(branch, branch.sources);
+    }
+
+    private void rollBackIfForbidden(OpenBranch branch, Collection<BranchSource> sources) {
+        for (BranchSource source : sources) {
+            if (branch.isRolledBack()) return;
+            if (!source.isForbidden()) continue;
+            rollBack(
+                    branch,
+                    "its user has lost the permission 'consume' on " + source.destination()
+                            + ", so that the messages go to other consumers; ask an administrator for it");
+        }
     }
 
     // ---- time

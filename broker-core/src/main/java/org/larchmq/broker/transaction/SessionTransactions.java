@@ -11,6 +11,8 @@ import java.util.Set;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
+import org.larchmq.broker.delivery.BranchHoldings;
+import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.LargeBody;
@@ -310,8 +312,20 @@ public final class SessionTransactions {
         return settlements.collect(acknowledged);
     }
 
-    void forgetEmptyHanded() {
-        consumers.forgetEmptyHanded();
+    /** Moves some deliveries from the session's consumers to a branch, and returns where those messages are from. */
+    List<BranchSource> handOver(Deliveries acknowledged, Settling collected, BranchHoldings holdings) {
+        Map<Consumer, Integer> heldBefore = new HashMap<>(2);
+        for (int group = 0; group < acknowledged.groups(); group++) {
+            Consumer consumer = consumers.find(acknowledged.consumerId(group));
+            if (consumer != null) heldBefore.put(consumer, consumer.heldMessages());
+        }
+        holdings.takeOver(collected);
+        List<BranchSource> sources = new ArrayList<>(1);
+        heldBefore.forEach((consumer, held) -> {
+            Destination from = consumer.feed().subscription().destination();
+            if (consumer.heldMessages() < held) sources.add(new BranchSource(from, destinations.guard()));
+        });
+        return sources;
     }
 
     boolean isOpen(long transactionId) {
