@@ -2,7 +2,7 @@ package org.larchmq.server.job;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,12 +71,7 @@ public final class Jobs implements AutoCloseable {
                     MOST_RUNNING + " jobs are running already", "wait for one, or end it with 'larchmq job cancel'");
         }
         long id = Math.max(epoch * NUMBERS_PER_EPOCH, known.isEmpty() ? 0 : known.lastKey()) + 1;
-        for (Iterator<Long> old = known.keySet().iterator(); known.size() >= MOST_KEPT; ) {
-            long oldest = old.next();
-            if (running.containsKey(oldest)) continue;
-            old.remove();
-            files.delete(oldest);
-        }
+        while (known.size() >= MOST_KEPT) forgetOne();
         JobView job = new JobView(
                 id,
                 plan.what,
@@ -96,6 +91,19 @@ public final class Jobs implements AutoCloseable {
         running.put(id, run);
         run.thread.start();
         return job;
+    }
+
+    /** Forgets the oldest ended job of the user who has most, so that nobody can push out the records of others. */
+    private void forgetOne() {
+        List<JobView> ended = known.values().stream()
+                .filter(job -> !running.containsKey(job.id()))
+                .toList();
+        Map<String, Integer> ofUser = new HashMap<>();
+        for (JobView job : ended) ofUser.merge(job.user(), 1, Integer::sum);
+        JobView oldest = ended.get(0);
+        for (JobView job : ended) if (ofUser.get(job.user()) > ofUser.get(oldest.user())) oldest = job;
+        known.remove(oldest.id());
+        files.delete(oldest.id());
     }
 
     /** The newest first. */

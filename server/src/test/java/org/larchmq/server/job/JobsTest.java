@@ -100,6 +100,21 @@ class JobsTest {
     }
 
     @Test
+    void theJobsOfOneUserDoNotPushOutTheRecordOfAnother() {
+        Jobs jobs = new Jobs(data);
+        JobView interrupted = run(jobs, (from, most) -> {
+            throw AdminError.NOT_READY.because("the broker is stopping", "try again");
+        });
+        Jobs.Plan nothing = new Jobs.Plan("delete", 1, 1, "first", (from, most) -> new Step("", 0, 1, 0, ""));
+        for (int i = 0; i < Jobs.MOST_KEPT; i++)
+            jobs.await(jobs.start(nothing, "eve", ended -> {}).id(), PATIENCE_MILLIS);
+        assertThat(new Jobs(data).all())
+                .hasSize(Jobs.MOST_KEPT)
+                .contains(interrupted)
+                .noneMatch(job -> job.id() == 2);
+    }
+
+    @Test
     void oneUserCannotTakeAllPlaces() {
         try (Jobs jobs = new Jobs(data)) {
             Jobs.Plan anHourEach =
