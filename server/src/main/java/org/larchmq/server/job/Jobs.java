@@ -21,6 +21,7 @@ import org.larchmq.server.monitor.AdminException;
 public final class Jobs implements AutoCloseable {
     static final int MOST_RUNNING = 8;
     private static final int MOST_PER_USER = MOST_RUNNING / 2;
+    private static final int KEPT_FOR_OPERATORS = 2;
     static final int MOST_KEPT = 100;
     private static final long NUMBERS_PER_EPOCH = 1_000_000;
     private static final long END_MILLIS = 2_000;
@@ -45,19 +46,22 @@ public final class Jobs implements AutoCloseable {
         for (JobView job : files.readAll()) known.put(job.id(), job.state() == State.RUNNING ? job.interrupted() : job);
     }
 
-    /** Starts a job of a broker that stands alone; see {@link #start(Plan, int, String, Consumer)}. */
+    /** Starts an operator's job outside a cluster; see {@link #start(Plan, int, String, boolean, Consumer)}. */
     public JobView start(Plan plan, String user, Consumer<JobView> whenEnded) {
-        return start(plan, 0, user, whenEnded);
+        return start(plan, 0, user, true, whenEnded);
     }
 
     /**
      * Starts a job.
      *
-     * @param epoch     in which this broker leads its cluster. The job's number begins with it, so no other leader has that number
-     * @param whenEnded told on the job's thread how it has ended
+     * @param epoch      in which this broker leads its cluster. The job's number begins with it, so no other
+     *                   leader has that number
+     * @param isOperator whether the job may take one of the places that are kept for operators
+     * @param whenEnded  told on the job's thread how it has ended
      * @throws AdminException TOO_MANY
      */
-    public synchronized JobView start(Plan plan, int epoch, String user, Consumer<JobView> whenEnded) {
+    public synchronized JobView start(
+            Plan plan, int epoch, String user, boolean isOperator, Consumer<JobView> whenEnded) {
         if (running.keySet().stream()
                         .filter(id -> known.get(id).user().equals(user))
                         .count()
@@ -69,6 +73,11 @@ public final class Jobs implements AutoCloseable {
         if (running.size() >= MOST_RUNNING) {
             throw AdminError.TOO_MANY.because(
                     MOST_RUNNING + " jobs are running already", "wait for one, or end it with 'larchmq job cancel'");
+        }
+        if (!isOperator && running.size() >= MOST_RUNNING - KEPT_FOR_OPERATORS) {
+            throw AdminError.TOO_MANY.because(
+                    running.size() + " jobs are running already, and the other places are kept for operators",
+                    "wait for one, or end one of your own with 'larchmq job cancel'");
         }
         long id = Math.max(epoch * NUMBERS_PER_EPOCH, known.isEmpty() ? 0 : known.lastKey()) + 1;
         while (known.size() >= MOST_KEPT) forgetOne();

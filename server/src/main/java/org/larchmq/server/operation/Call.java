@@ -114,6 +114,7 @@ record Call(Operation operation, Caller caller, String token, Map<String, Object
                         new Jobs.Plan(plan.what(), plan.atMost(), plan.perSecond(), plan.from(), whileAllowed),
                         services.node().leadingEpoch(),
                         caller.user(),
+                        hasRole(ConsoleRole.OPERATOR),
                         job -> audit(
                                 job.state() == JobView.State.DONE || job.state() == JobView.State.CANCELLED
                                         ? AuditEvent.Result.OK

@@ -78,6 +78,20 @@ class GatewayTest {
         ann.call("destination resume", orders); // needs no room
     }
 
+    @Test
+    void permissionsOnQueuesCannotTakeAllPlacesForJobs() throws IOException {
+        shop.send("orders", 300);
+        broker.call("destination create", "destination", "copies");
+        broker.call("permission grant", "role", "everybody", "permissions", "browse,send", "pattern", "#");
+        Map<String, Object> slowCopy = Map.of("queue", "orders", "target", "copies", "rate", 1);
+        AdminClient ann = broker.addUser("ann");
+        AdminClient bob = broker.addUser("bob");
+        for (AdminClient user : List.of(ann, ann, ann, bob, bob, bob)) user.call("message copy", slowCopy);
+        assertThatThrownBy(() -> bob.call("message copy", slowCopy)).hasMessageContaining("kept for operators");
+        assertThat(broker.addUser("otto", "operator").call("message copy", slowCopy))
+                .containsKey("job");
+    }
+
     private void setOrdering(IntStream queues) {
         broker.administration
                 .node()
