@@ -1,6 +1,7 @@
 package org.larchmq.protocol.larch;
 
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.OwnClientIds;
 import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
@@ -71,6 +72,7 @@ final class Handshake {
             return;
         }
         BrokerDoor door = here.door();
+        OwnClientIds.check(endpoint.logins().authenticator().access(), caller, hello.clientId());
         if (!hello.clientId().isEmpty()) connection.clientId().take(door.clientIds(), hello.clientId());
         ClientIdentity identity = connection.identity();
         Login login = new Login(caller, hello.clientId(), identity.owner(), connection.toString());

@@ -1,9 +1,12 @@
 package org.larchmq.protocol.larch;
 
 import java.nio.ByteBuffer;
+import org.larchmq.broker.access.OwnClientIds;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.Client;
 import org.larchmq.message.ByteReader;
+import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.net.Turns;
 import org.larchmq.wire.ClusterView;
@@ -170,8 +173,11 @@ final class ShardSide {
         String wanted = in.getShortString();
         in.end();
         try {
+            Client client = session.broker().client();
+            OwnClientIds.check(
+                    endpoint.logins().authenticator().access(), client.caller(), Names.checkClientId(wanted));
             clientId.take(door.clientIds(), wanted);
-            session.broker().client().clientId(wanted);
+            client.clientId(wanted);
             link.answered(requestId, Answer.DONE);
         } catch (ProtocolException e) {
             link.answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
