@@ -242,13 +242,9 @@ final class Leader extends Role {
         return leases[leases.length - others];
     }
 
-    private boolean hasLease(long now) {
-        return now < leaseUntil();
-    }
-
     boolean mayServe(long now) {
         boolean leaves = successor != null || withMoreRoom(now) != null;
-        return !leaves && self.rules.mayServe(self.mark() > epochStart, hasLease(now));
+        return !leaves && self.rules.mayServe(self.mark() > epochStart, now < leaseUntil);
     }
 
     // ---- the end
@@ -273,8 +269,10 @@ final class Leader extends Role {
         if (removed || self.rules.isStuck(flushingNanos(now), self.timing)) handOver(mostAdvanced(), now);
         // its clients wait here until it gives up, and by then others have elected
         long lease = self.timing.leaseNanos();
-        boolean isAlone = now - lease > electedAt && now - lease * 3 / 4 > leaseUntil();
-        return isAlone ? new Follower(self, null) : leaveIfDue(now);
+        boolean isAlone = now - lease * 3 / 4 > leaseUntil();
+        // a disk that refuses messages may still have room for an epoch, and only an election finds that out
+        boolean isInTheWay = !hasBegun && followers.values().stream().anyMatch(each -> each.flushed() >= epochStart);
+        return now - lease > electedAt && (isAlone || isInTheWay) ? new Follower(self, null) : leaveIfDue(now);
     }
 
     private Role leaveIfDue(long now) {
@@ -358,6 +356,6 @@ final class Leader extends Role {
 
     @Override
     boolean isBound(long now) {
-        return self.rules.isBound(hasLease(now));
+        return self.rules.isBound(now < leaseUntil);
     }
 }

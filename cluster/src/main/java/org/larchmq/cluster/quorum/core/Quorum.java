@@ -23,8 +23,8 @@ import org.larchmq.cluster.quorum.VoterSet;
  * |           |                                          | it: candidate                                          |
  * | candidate | asks for votes in the next epoch         | elected: leader; another one is, or time passes:       |
  * |           |                                          | follower                                               |
- * | leader    | gives its log, says what is committed    | a later epoch, handed over, or no majority for 1.75    |
- * |           |                                          | leases: follower                                       |
+ * | leader    | gives its log, says what is committed    | a later epoch, handed over, no majority for 1.75       |
+ * |           |                                          | leases, or no room for its epoch for a lease: follower |
  * </pre>
  *
  * A replica that is no voter (a learner) follows and never stands. One that is repairing (see {@link Ballot}) does all this,

@@ -836,12 +836,31 @@ class QuorumScenariosTest {
             story.second.log.fill(true);
             cluster.kill(story.leader, false);
             cluster.heal();
-            cluster.runUntil("the one with room leads", PATIENCE, () -> cluster.leader() == story.third);
+            // stepping down and another election would take two more leases
+            cluster.runUntil("the one with room leads", 5000, () -> cluster.leader() == story.third);
             cluster.start(story.leader);
             story.awaitService();
             story.second.log.fill(false);
             story.end();
         });
+    }
+
+    /** Only consumers can free the disks of the others, so somebody has to serve them. */
+    @Test
+    void whoIsElectedWithAFullDiskGivesWayToDisksThatOnlyRefuseMessages() {
+        for (int voters : new int[] {3, 5}) {
+            Story story = new Story(voters, Rules::new);
+            SimulatedCluster cluster = story.cluster;
+            for (SimulatedReplica replica : cluster.replicas) numbers(replica).refusesMessages = true;
+            story.second.log.fill(true);
+            story.third.log.fill(voters == 5);
+            cluster.step(
+                    story.leader, () -> story.leader.quorum.handOver(story.second.id, cluster.clock(story.leader)));
+            assertThat(story.awaitLeader(story.leader)).isSameAs(story.second);
+            story.awaitService();
+            for (SimulatedReplica replica : cluster.replicas) replica.log.fill(false);
+            story.end();
+        }
     }
 
     @Test

@@ -33,6 +33,8 @@ final class SimulatedLog implements DiskLog {
     boolean isNeverCut;
     /** The disk takes nothing. */
     boolean isFull;
+    /** The disk is above its high-water mark, and still has room. */
+    boolean refusesMessages;
     /** Entries are confirmed when they are written. */
     boolean isAsync;
     /** What a start knows to be committed. */
@@ -248,7 +250,7 @@ final class SimulatedLog implements DiskLog {
 
     @Override
     public int pressure() {
-        return isFull ? FULL : 0;
+        return isFull || refusesMessages ? FULL : 0;
     }
 
     @Override
