@@ -22,8 +22,8 @@ final class Inbox {
     }
 
     void told(News news, Life life, ReplicaId self) {
-        if (news.epoch() >= lastNews.epoch()) lastNews = news;
         if (news.leader() == null || news.leader().equals(self)) return;
+        if (news.epoch() >= lastNews.epoch()) lastNews = news;
         for (Card card : news.members()) {
             if (card.replica().equals(news.leader())) links.reach(card.address());
         }

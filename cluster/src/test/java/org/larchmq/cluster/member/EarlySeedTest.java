@@ -2,14 +2,16 @@ package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
 import org.larchmq.store.io.MemoryDisk;
 
-/** A new broker meets its seed before that one has joined the cluster. */
+/** A new broker meets others before they, or it, are ready. */
 class EarlySeedTest {
     @AutoClose
     private final TestMembers members = new TestMembers();
@@ -20,6 +22,25 @@ class EarlySeedTest {
             if (path.startsWith(directory)) gate.join();
         });
         return members.begin(options.on(disk, 0), Extras.NONE);
+    }
+
+    /** Its log names no voters yet, so it has nobody to ask. */
+    @Test
+    void aNewBrokerRemembersTheLeaderWhenAnotherOneKnowsNone() {
+        CompletableFuture<Void> opens = new CompletableFuture<>();
+        try {
+            TestMember first = members.start(Options.first(), Extras.NONE);
+            TestMember.await("it leads", first::leads);
+            int epoch = Integer.parseInt(first.answer("status").replaceAll("(?s).*\tepoch=(\\d+).*", "$1"));
+            TestMember second = beginHeld(Options.joining(first), "commitlog", opens);
+            second.awaitStatus("joined=true");
+            second.tell(new News(epoch, null, List.of()));
+            opens.complete(null);
+
+            first.awaitInStep(2, 2);
+        } finally {
+            opens.complete(null);
+        }
     }
 
     /** The store of the seed stays closed, or it would name the leader, which refuses the new broker itself. */

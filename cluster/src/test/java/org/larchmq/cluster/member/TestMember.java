@@ -30,6 +30,7 @@ import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.Disk;
@@ -259,6 +260,11 @@ final class TestMember implements Front, AutoCloseable {
 
     String answer(String question) {
         return loop.submit(() -> member.answer(question)).awaitUninterruptibly().getNow();
+    }
+
+    /** Has it hear what another broker might say. */
+    void tell(News news) {
+        loop.submit(() -> member.told(news)).syncUninterruptibly();
     }
 
     /** Asks a second question and then the status if a command is done, with nothing in between. Empty if it is not done. */
