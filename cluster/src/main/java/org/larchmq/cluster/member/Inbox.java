@@ -30,6 +30,11 @@ final class Inbox {
         if (life != null) life.hear(news.epoch(), news.leader());
     }
 
+    /** Returns the latest news that named another broker as the leader; before any, news of nobody. */
+    News lastNews() {
+        return lastNews;
+    }
+
     void received(Envelope envelope, Life life) {
         if (life != null && !life.isOver()) life.receive(envelope);
         else if (envelope.message() instanceof Message.VoteRequest) missedVoteRequest = envelope;

@@ -242,14 +242,15 @@ public final class Member implements Exchange, Life.Listener {
     private void front(Standing standing) {
         boolean departs = departure != null && (leaves || departure.isOf(life) || standing.leader() == null);
         if (!departs) departure = null;
-        if (departs) departure.tellIfSuccessorIsGone(front, standing); // otherwise clients know who is to lead
+        boolean isSucceeded = life.isOver() && standing.leader() != null; // perhaps not by the one that was to lead
+        if (departs && !isSucceeded) departure.tellIfSuccessorIsGone(front, standing);
         else if (toldShard != null && !life.isOver()) front.serve(toldShard, standing);
         else front.follow(standing);
     }
 
     /** How the cluster stands, as far as this broker knows. On the shard's loop. */
     public Standing standing() {
-        return Standing.of(cluster.name(), life, self, toldShard != null, links);
+        return Standing.of(cluster.name(), life, self, toldShard != null, links, inbox.lastNews());
     }
 
     public Relay relay() {
@@ -311,6 +312,7 @@ public final class Member implements Exchange, Life.Listener {
     @Override
     public void told(News news) {
         inbox.told(news, life, self.replica());
+        if (life != null && life.isOver()) front(standing());
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Links;
+import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 
@@ -20,15 +21,23 @@ public record Standing(long clusterId, int epoch, Card leader, List<Card> member
         members = List.copyOf(members);
     }
 
-    /** @param life of this broker's store; null while it is not open. @param serves whether clients are served here */
-    static Standing of(String clusterName, Life life, Card self, boolean serves, Links links) {
+    /**
+     * @param life   of this broker's store; null while it is not open
+     * @param serves whether clients are served here
+     * @param heard  counts when the life is over: on a disk that hangs, the next one may never begin
+     */
+    static Standing of(String clusterName, Life life, Card self, boolean serves, Links links, News heard) {
         ReplicaId leader = life == null ? null : life.leader();
+        int epoch = life == null ? 0 : life.quorum().epoch();
+        if (life != null && life.isOver() && heard.leader() != null && heard.epoch() >= epoch) {
+            leader = heard.leader();
+            epoch = heard.epoch();
+        }
         Card card = null;
         if (self.replica().equals(leader)) card = serves ? self : null;
         else if (leader != null) card = links.card(leader);
         List<Card> members = members(self, links);
         String missing = card != null ? "" : Reports.missing(clusterName, life, members);
-        int epoch = life == null ? 0 : life.quorum().epoch();
         return new Standing(self.clusterId(), epoch, card, members, missing);
     }
 

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.member.TestMember.Options;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
@@ -218,7 +220,7 @@ class OperatingTest {
     }
 
     @Test
-    void aLeaderWhoseDiskHangsDoesNotStayInOfficeAfterAMove() {
+    void aLeaderWhoseDiskHangsLeavesOfficeAfterAMoveAndSendsClientsToEachLaterLeader() {
         AtomicBoolean hangs = new AtomicBoolean();
         CompletableFuture<Void> stuck = new CompletableFuture<>();
         CompletableFuture<Void> freed = new CompletableFuture<>();
@@ -228,6 +230,8 @@ class OperatingTest {
             freed.join();
         });
         first.decided("upgrade");
+        AtomicReference<Card> sentTo = new AtomicReference<>();
+        first.whenSendingClientsOn(standing -> sentTo.set(standing.leader()));
         try {
             hangs.set(true);
             TestMember.await("its disk hangs", stuck::isDone);
@@ -235,6 +239,19 @@ class OperatingTest {
             TestMember.await(
                     "another one leads",
                     () -> members.get(1).leads() || members.get(2).leads());
+            for (TestMember next : members.subList(1, 3)) {
+                TestMember.await("the wanted one leads", () -> {
+                    leader().answer("move " + next.id());
+                    return next.leads();
+                });
+                TestMember.await("clients are sent to it", () -> {
+                    Card named = sentTo.get();
+                    return named != null && named.address().equals(leader().address());
+                });
+            }
+            TestMember.await(
+                    "its status names the leader",
+                    () -> first.answer("status").contains("\tleader=" + leader().address()));
         } finally {
             freed.complete(null);
         }
