@@ -230,11 +230,28 @@ public final class Reconnector {
      * @param giveUp gets the reason when the connection cannot be restored
      */
     public void start(Link link, Consumer<JMSException> giveUp) {
+        start(link, giveUp, Thread::start);
+    }
+
+    /** @param starter starts the thread; a test lets that fail */
+    void start(Link link, Consumer<JMSException> giveUp, Consumer<Thread> starter) {
         if (!running.compareAndSet(false, true)) return;
         String name = "larchmq-" + link.transport().peer() + "-reconnect";
-        Thread made = Threads.daemon(() -> run(link, giveUp), name);
-        made.start();
-        thread = made;
+        try {
+            Thread made = Threads.daemon(() -> run(link, giveUp), name);
+            starter.accept(made);
+            thread = made;
+        } catch (RuntimeException | Error e) { // nobody would try again
+            giveUp.accept(unexpected(e));
+        }
+    }
+
+    private static JMSException unexpected(Throwable cause) {
+        LOG.error("LMQ604 Restoring the connection failed", cause);
+        return JmsErrors.failed(
+                ClientError.CONNECTION_LOST,
+                "the connection could not be restored: " + cause.getMessage() + ". Remedy: make a new connection",
+                JmsErrors.asException(cause));
     }
 
     /** Remembers a socket that is about to be connected, so that {@link #stop} can end the attempt. */
@@ -273,10 +290,8 @@ public final class Reconnector {
                 while (link.isDown() && link.end() == null) restore(link);
             } catch (JMSException e) {
                 giveUp.accept(e);
-            } catch (RuntimeException e) { // top of the thread
-                LOG.error("LMQ604 Restoring the connection failed", e);
-                giveUp.accept(JmsErrors.failed(
-                        ClientError.CONNECTION_LOST, "the connection could not be restored: " + e.getMessage(), e));
+            } catch (RuntimeException | Error e) { // top of the thread: calls would wait for it for good
+                giveUp.accept(unexpected(e));
             }
             running.set(false); // the connection may have been lost again just before this
         } while (link.isDown() && link.end() == null && running.compareAndSet(false, true));

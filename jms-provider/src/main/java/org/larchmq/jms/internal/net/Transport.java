@@ -133,9 +133,19 @@ public final class Transport {
         }
     }
 
-    /** Starts reading. */
-    public void start() {
-        readTurn.start();
+    /** Starts reading. @throws JMSException when no thread can be started for that; the transport has ended then */
+    public void start() throws JMSException {
+        try {
+            readTurn.start();
+        } catch (RuntimeException | Error e) {
+            JMSException why = JmsErrors.failed(
+                    ClientError.CONNECT,
+                    "no thread could be started for the connection to the broker at " + peer + ": " + e.getMessage()
+                            + ". Remedy: close unused connections, or permit this process more threads",
+                    JmsErrors.asException(e));
+            end(why);
+            throw why;
+        }
     }
 
     /** The time by the broker's clock. */

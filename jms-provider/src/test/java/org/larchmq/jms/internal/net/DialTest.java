@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,6 +158,27 @@ class DialTest {
             Dial dial = new Dial(broker(), hello(), 2_000, socket -> {}, two, Clock.SYSTEM);
             dial.connect().socket().close();
         }
+    }
+
+    @Test
+    void aTransportWhoseReaderCannotStartIsClosed() throws Exception {
+        ByteWriter welcome = new ByteWriter(128);
+        new Frames.Welcome(
+                        Protocol.VERSION, "fake", "0", new UUID(1, 2), 1 << 20, 1 << 20, 0, 0, 0, 0, ClusterView.ALONE)
+                .encode(welcome);
+        answer(welcome.toByteArray(), false);
+        var local = new Transport.Broker("127.0.0.1", server.getLocalPort(), null, false, new SaltedPasswords());
+        var limits = new Transport.Limits(AN_HOUR, AN_HOUR, AN_HOUR, 0);
+        AtomicReference<Socket> socket = new AtomicReference<>();
+        Transport made = Transport.connect(local, hello(), limits, TransportEvents.NONE, socket::set, Clock.SYSTEM);
+        made.readTurn().standby().start(); // a thread cannot be started twice
+
+        assertThatThrownBy(made::start)
+                .isInstanceOf(JMSException.class)
+                .hasMessageContaining("no thread could be started")
+                .extracting("errorCode")
+                .isEqualTo(ClientError.CONNECT.text());
+        assertThat(socket.get().isClosed()).isTrue();
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.larchmq.wire.RedirectFrame;
  * A broker that says what a test tells it to. It answers the requests that no test is about with OK by itself, and
  * keeps every frame for {@link #expect}.
  */
-final class FakeBroker implements AutoCloseable {
+public final class FakeBroker implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 10;
 
     private final ServerSocket server;
@@ -74,7 +74,7 @@ final class FakeBroker implements AutoCloseable {
         }
     }
 
-    FakeBroker() throws IOException {
+    public FakeBroker() throws IOException {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
@@ -211,7 +211,7 @@ final class FakeBroker implements AutoCloseable {
         }
     }
 
-    FakeBroker start() {
+    public FakeBroker start() {
         Thread thread = new Thread(this::serve, "fake-broker");
         thread.setDaemon(true);
         thread.start();
@@ -222,7 +222,7 @@ final class FakeBroker implements AutoCloseable {
         return "tcp://localhost:" + server.getLocalPort() + "?" + options;
     }
 
-    String failoverUri(String options) {
+    public String failoverUri(String options) {
         return "failover:(tcp://localhost:" + server.getLocalPort() + ")?initialReconnectDelay=1ms&" + options;
     }
 
