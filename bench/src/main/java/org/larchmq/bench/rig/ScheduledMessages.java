@@ -167,7 +167,7 @@ final class ScheduledMessages extends Rig {
         goals.judge(this, Goals.Goal.of(isMet, format, values));
     }
 
-    /** Half of them at once after the start, and the others, which are still in the index by then. */
+    /** Half of them at once after the start, when nothing is compiled yet, and then the others. */
     private void cancelSome() throws JMSException, IOException {
         Collections.shuffle(toCancel, random);
         int half = toCancel.size() / 2;
