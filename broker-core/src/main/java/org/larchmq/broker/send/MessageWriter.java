@@ -1,15 +1,15 @@
 package org.larchmq.broker.send;
 
-import org.larchmq.broker.state.Traffic;
-import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.MessageRef;
 
 /** Writes messages to the log: those that are sent, and those of transactions. Shard thread only. */

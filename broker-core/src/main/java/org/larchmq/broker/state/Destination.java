@@ -1,12 +1,12 @@
 package org.larchmq.broker.state;
 
-import org.larchmq.message.MessageRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.broker.loop.Earnings;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageRef;
 
 /** A queue or topic: up to ten lanes (one per JMS priority in use) and the subscriptions on them. Shard thread only. */
 public final class Destination {

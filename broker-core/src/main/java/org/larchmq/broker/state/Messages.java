@@ -1,11 +1,11 @@
 package org.larchmq.broker.state;
 
-import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import java.util.List;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import org.larchmq.broker.journal.MessageEntry.StagedMoved;
 import org.larchmq.message.MessageRef;
 

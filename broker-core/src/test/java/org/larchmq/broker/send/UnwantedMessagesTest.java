@@ -111,7 +111,8 @@ class UnwantedMessagesTest {
         loseThePower();
         SimulatedClient later = subscriber("red", RED);
         answers.clear();
-        for (int i = 1; i <= 100; i++) sender.resend(since, news(), tracked(i, i % 2 == 0 ? "blue" : "red"), answers::add);
+        for (int i = 1; i <= 100; i++)
+            sender.resend(since, news(), tracked(i, i % 2 == 0 ? "blue" : "red"), answers::add);
         broker.run();
         assertThat(answers).hasSize(100).containsOnly(ErrorCode.OK);
         assertThat(deliveredTo(later)).as("it began after they were confirmed").isEmpty();
