@@ -102,7 +102,7 @@ class SchedulingTest {
     }
 
     @Test
-    void cancellingRightAfterAStartDoesNotReadAllMessagesInOneStep() {
+    void cancellingRightAfterAStartWaitsForNothingButItsCommit() {
         int messages = 3 * 4_050;
         for (int i = 0; i < messages; i++) sendWithoutWaiting(i);
         broker.run();
@@ -112,10 +112,11 @@ class SchedulingTest {
         client = broker.connect();
         List<Reply> replies = new ArrayList<>();
         client.admin("schedule cancel " + id(7), replies::add);
-        assertThat(broker.shard.state().schedule().size()).isEqualTo(messages);
+        assertThat(broker.shard.state().schedule().size()).isEqualTo(messages - 1);
+        client.flush();
+        assertThat(replies).isEmpty();
         broker.run();
         assertThat(replies.get(0).name()).endsWith("outcome=cancelled\n");
-        assertThat(broker.shard.state().schedule().size()).isEqualTo(messages - 1);
     }
 
     /** The journal refuses an entry in the same way when the cluster's feature level is too low for it. */
