@@ -170,10 +170,9 @@ final class Ordered extends Rig {
     private void blockKey() throws JMSException {
         BlockedKey.Result result = new BlockedKey(Jndi.connectionFactory(jndiFactory, url, "ConnectionFactory"))
                 .measure(blocked, BLOCKED_SECONDS);
-        say(
-                "a key is blocked with %,d messages: p99 of others %,d µs, without it %,d µs",
-                blocked, result.p99Beside(), result.p99Alone());
-        if (!result.isLittle()) failed("others notice a blocked key: more than 1.1 times and 2 ms");
+        String text =
+                "a key is blocked with %,d messages: p99 of others %,d µs, without it %,d µs (at most 1.1 times and 2 ms)";
+        goals.judge(this, Goals.Goal.of(result.isLittle(), text, blocked, result.p99Beside(), result.p99Alone()));
     }
 
     // ---- speed

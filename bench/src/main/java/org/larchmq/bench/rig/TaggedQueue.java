@@ -99,7 +99,7 @@ final class TaggedQueue extends Rig {
                     "round %d: each consumer looked at %,d messages; slowest %,d/s, median %,d/s, fastest %,d/s",
                     round + 1, messages, rates[0], rates[rates.length / 2], rates[rates.length - 1]);
             long least = leastPerSecond * CONSUMERS_OF_LIMIT / Math.max(CONSUMERS_OF_LIMIT, tags);
-            if (rates[0] < least) failed("round %d: a consumer was slower than %,d/s", round + 1, least);
+            goals.judge(this, Goals.Goal.of(rates[0] >= least, "each consumer looks at %,d messages/s or more", least));
         }
         checkAndStop(broker);
         if (topicRounds > 0) compareSubscribers();
