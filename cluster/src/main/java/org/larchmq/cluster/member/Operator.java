@@ -17,13 +17,16 @@ import org.larchmq.cluster.quorum.ReplicaId;
  * | move [ID]        | the leader | has another replica lead                                                      |
  * | drain            | any broker | it leads no more, as long as another one can                                  |
  * | drain end        | any broker | takes that back                                                               |
- * | remove ID [NEXT] | the leader | takes a replica's vote for good; NEXT, or any that has caught up, may have it |
+ * | remove ID [NEXT] | the leader | takes a replica's vote for good; with NEXT only if that one can then have it  |
  * | upgrade          | the leader | raises the feature level to the highest that all brokers can read             |
  * </pre>
  *
  * On the shard's loop.
  */
 final class Operator {
+    private static final Reply NO_ID =
+            Reply.refused("a replica is named by 16 digits, as 'larchmq cluster nodes' shows them");
+
     private final ClusterSettings cluster;
     private final Health health;
     private final Voting voting;
@@ -50,6 +53,8 @@ final class Operator {
         String[] words = question.strip().split(" ");
         ReplicaId first = words.length > 1 ? id(words[1]) : null;
         ReplicaId second = words.length > 2 ? id(words[2]) : null;
+        boolean isMalformed = words.length > 1 && first == null || words.length > 2 && second == null;
+        if (isMalformed && List.of("move", "remove").contains(words[0])) return NO_ID.toString();
         return switch (words[0]) {
             case "status" -> StatusText.of(cluster, view, health);
             case "drain" -> drain(view, words.length == 1).toString();
@@ -108,8 +113,10 @@ final class Operator {
     }
 
     private Reply remove(View view, ReplicaId id, ReplicaId next) {
-        if (id == null) return Reply.refused("a replica is named by 16 digits, as 'larchmq cluster nodes' shows them");
+        if (id == null) return NO_ID;
         if (!id.equals(view.self().replica())) return voting.remove(view.life(), id, next);
+        Optional<Reply> obstacle = voting.obstacleToReplacing(view.life(), id, next);
+        if (obstacle.isPresent()) return obstacle.get();
         Reply moved = move(view, null); // a leader that is removed leaves nothing behind
         return moved.kind().equals("done") ? Reply.again("it hands over first") : moved;
     }

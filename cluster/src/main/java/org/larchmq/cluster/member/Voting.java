@@ -91,7 +91,7 @@ final class Voting {
      */
     Reply remove(Life life, ReplicaId id, ReplicaId next) {
         Quorum quorum = life.quorum();
-        if (next != null) preferred = next;
+        if (next != null && !quorum.voters().contains(id)) preferred = next; // an earlier leader may have begun it
         if (life.replicas().isRemoved(id)) return Reply.done("replica " + id + " is removed");
         if (life.replicas().isChanging())
             return Reply.again("the last change of replicas is not on a majority of disks yet");
@@ -100,6 +100,8 @@ final class Voting {
             life.replicas().removeLearner(id);
             return Reply.again("the removal is not on a majority of disks yet");
         }
+        Optional<Reply> obstacle = obstacleToReplacing(life, id, next);
+        if (obstacle.isPresent()) return obstacle.get();
         VoterSet rest = voters.without(id);
         List<ReplicaId> inStep = rest.ids().stream()
                 .filter(voter -> voter.equals(quorum.leader()) || links.card(voter) != null)
@@ -113,8 +115,34 @@ final class Voting {
         }
         Optional<String> why = life.replicas().changeVoters(rest);
         if (why.isPresent()) return Reply.again(why.get());
+        preferred = next;
         LOG.info(
                 "An operator has removed replica {}, at {}", id, life.replicas().address(id));
         return Reply.again("the removal is not on a majority of disks yet");
+    }
+
+    /** Says why a voter's vote would not pass to another replica; empty when it would, or when {@code next} is null. */
+    Optional<Reply> obstacleToReplacing(Life life, ReplicaId old, ReplicaId next) {
+        if (next == null) return Optional.empty();
+        VoterSet voters = life.quorum().voters();
+        int wanted = cluster.replicas();
+        String remedy = ". Remedy: name a broker that was started with an empty data directory and --seed";
+        String removal = "'larchmq cluster remove " + old + "'";
+        if (voters.contains(next)) {
+            return Optional.of(Reply.refused("the broker at " + life.replicas().address(next)
+                    + " votes already, so the cluster would have one replica fewer" + remedy
+                    + "; or, if one fewer is wanted, run " + removal));
+        }
+        if (life.replicas().isRemoved(next))
+            return Optional.of(Reply.refused("replica " + next + " was removed" + remedy));
+        if (voters.size() > wanted) {
+            return Optional.of(Reply.refused("the new broker would get no vote, since " + voters.size()
+                    + " replicas vote and cluster.replicas is " + wanted + ". Remedy: run " + removal));
+        }
+        if (links.card(next) == null || !life.quorum().isInStep(next, life.now())) {
+            return Optional.of(Reply.again("the new broker is not in step"));
+        }
+        if (voters.size() < wanted) return Optional.of(Reply.again("a vote is free, and is given away first"));
+        return Optional.empty();
     }
 }

@@ -229,7 +229,8 @@ final class ClusterCommands {
             Map<String, String> next = next(before, oldId);
             String id = next.get("id");
             String remedy = "repeat the command; 'larchmq cluster nodes' tells how far the new broker is behind";
-            ClusterTarget.await(timeoutSeconds, remedy, () -> missing(id, false));
+            // the leader refuses a voter, in step or not
+            if (!ClusterReport.votes(next)) ClusterTarget.await(timeoutSeconds, remedy, () -> missing(id, false));
             remove(target, oldId + " " + id, timeoutSeconds);
             String wait = "wait; the old replica is removed, and the new one votes as soon as it is in step";
             ClusterTarget.await(timeoutSeconds, wait, () -> missing(id, true));
@@ -242,7 +243,8 @@ final class ClusterCommands {
             List<Map<String, String>> found = report.named(by == null ? address : by).stream()
                     .filter(broker -> !broker.get("id").equals(oldId))
                     .toList();
-            if (by != null || !found.isEmpty()) return ClusterReport.one(by == null ? address : by, found);
+            boolean isUnknown = by != null && report.named(by).isEmpty();
+            if (isUnknown || !found.isEmpty()) return ClusterReport.one(by == null ? address : by, found);
             throw new CommandException(
                     ExitCodes.NOT_FOUND,
                     "no new broker is there at %s. Remedy: start it there with an empty data directory and --seed %s, or name"

@@ -65,15 +65,21 @@ class ClusterJsonTest {
             assertThat(done("backup", "--data=" + second.data, backup))
                     .containsEntry("directory", backup)
                     .containsKey("endOffset");
-            assertThat(done("replace", third.seed, second.seed, seed))
-                    .containsEntry("broker", second.seed)
+            assertThat(output(ExitCodes.FAILED, "replace", third.seed, second.seed, seed))
+                    .isEmpty();
+            assertThat(TestBrokers.runHere("cluster", "replace", third.seed, third.seed, seed))
+                    .contains("no new broker is there");
+            Broker added = brokers.add("added");
+            brokers.start(added, "--port", "0", seed);
+            assertThat(done("replace", third.seed, added.seed, seed))
+                    .containsEntry("broker", added.seed)
                     .containsKeys("removedId", "id");
             assertThat(done("remove", second.seed, seed))
-                    .containsEntry("replicas", 1L)
+                    .containsEntry("replicas", 2L)
                     .containsEntry("wanted", 3L)
                     .containsKey("removedId");
 
-            for (Broker broker : new Broker[] {second, third, first}) broker.process.kill();
+            for (Broker broker : new Broker[] {second, third, added, first}) broker.process.kill();
             assertThat(json(ExitCodes.FAILED, "recover", "--data=" + first.data))
                     .containsEntry("recovered", false)
                     .containsKeys("id", "epoch", "endOffset", "committedOffset", "lastEntry", "incomplete", "others");
