@@ -85,6 +85,11 @@ public final class FollowerStore {
         return log.acceptsMessages() ? log.spacePressure() : CommitLog.REFUSING;
     }
 
+    /** See {@link CommitLog#reservedBytes}. */
+    public long reservedBytes() {
+        return store.log().reservedBytes();
+    }
+
     /** Whether the log has room for what {@link #lead} writes. */
     public boolean hasRoomToLead() {
         return log().hasRoomFor(FIRST_ENTRIES_BYTES);

@@ -8,12 +8,14 @@ import org.larchmq.message.ByteWriter;
 
 /**
  * How a broker is, told to the others once a second. On the wire: clockMillis 8, freeBytes 8, logEnd 8, drained 1,
- * groupPort 2, safeOffset 8, count 4, and so many times replica 8 and its safeOffset 8.
+ * wrongClock 1, diskFull 1, groupPort 2, safeOffset 8, count 4, and so many times replica 8 and its safeOffset 8.
  *
  * @param clockMillis  its wall clock when it said so
  * @param freeBytes    what its disk has left; -1 while that is not known
  * @param logEnd       where its log ends
  * @param drained      whether an operator wants it to lead no more
+ * @param wrongClock   whether it takes its own clock for wrong
+ * @param diskFull     whether its disk has less left than its reserve
  * @param groupPort    where its JGroups channel listens; 0 while it has none
  * @param safeOffset   up to where its log is committed and on its disk; -1 while its store is not open
  * @param heardOffsets the safeOffset that it has heard last from each of the other voters
@@ -23,6 +25,8 @@ public record Vitals(
         long freeBytes,
         long logEnd,
         boolean drained,
+        boolean wrongClock,
+        boolean diskFull,
         int groupPort,
         long safeOffset,
         Map<ReplicaId, Long> heardOffsets) {
@@ -37,6 +41,8 @@ public record Vitals(
                 .putLong(freeBytes)
                 .putLong(logEnd)
                 .putByte(drained ? 1 : 0)
+                .putByte(wrongClock ? 1 : 0)
+                .putByte(diskFull ? 1 : 0)
                 .putShort(groupPort);
         out.putLong(safeOffset).putInt(heardOffsets.size());
         heardOffsets.forEach((replica, offset) -> out.putLong(replica.bits()).putLong(offset));
@@ -47,6 +53,8 @@ public record Vitals(
                 in.getLong(),
                 in.getLong(),
                 in.getLong(),
+                in.getByte() != 0,
+                in.getByte() != 0,
                 in.getByte() != 0,
                 in.getUnsignedShort(),
                 in.getLong(),

@@ -78,7 +78,20 @@ final class Health {
         }
         long nowMillis = place.clock().currentTimeMillis();
         long safeOffset = life == null || life.isOver() ? -1 : life.replicas().safeOffset();
-        return new Vitals(nowMillis, freeBytes, logEnd(life), drained, groupPort.getAsInt(), safeOffset, heardOffsets);
+        return new Vitals(
+                nowMillis,
+                freeBytes,
+                logEnd(life),
+                drained,
+                saidWrong,
+                isDiskFull(life),
+                groupPort.getAsInt(),
+                safeOffset,
+                heardOffsets);
+    }
+
+    private boolean isDiskFull(Life life) {
+        return life != null && freeBytes >= 0 && freeBytes < life.replicas().reservedBytes();
     }
 
     void drain(boolean isWanted) {
@@ -128,7 +141,13 @@ final class Health {
     /** Whether another broker may lead, as far as this one can tell. */
     boolean isWilling(ReplicaId other, VoterSet voters) {
         Vitals last = of(other);
-        return last != null && !last.drained() && !isWrong(aheadMillis(other), voters);
+        return last != null && !last.drained() && !last.wrongClock() && !isWrong(aheadMillis(other), voters);
+    }
+
+    /** Whether another broker would hand back to this one, because only its own disk is full. */
+    boolean wouldHandBack(ReplicaId other, Life life) {
+        Vitals last = of(other);
+        return last != null && last.diskFull() && !isDiskFull(life);
     }
 
     /** Whether a clock differs from those of so many voters that a majority cannot have its time. */

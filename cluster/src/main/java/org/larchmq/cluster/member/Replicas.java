@@ -72,6 +72,11 @@ final class Replicas {
         return log.safeOffset(life.quorum());
     }
 
+    /** This replica's disk is full while it has fewer bytes left. */
+    long reservedBytes() {
+        return log.store().reservedBytes();
+    }
+
     /** Where a replica is reached by the others; empty when that is not known. */
     String address(ReplicaId id) {
         return log.roster().address(id);

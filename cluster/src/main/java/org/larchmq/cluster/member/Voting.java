@@ -79,8 +79,9 @@ final class Voting {
                 .filter(voter -> !voter.equals(life.quorum().leader()) && links.card(voter) != null)
                 .filter(voter -> life.quorum().isInStep(voter, life.now()))
                 .toList();
-        Optional<ReplicaId> best =
-                able.stream().filter(voter -> health.isWilling(voter, voters)).findFirst();
+        Optional<ReplicaId> best = able.stream()
+                .filter(voter -> health.isWilling(voter, voters) && !health.wouldHandBack(voter, life))
+                .findFirst();
         return best.isPresent() || mustBeWilling ? best : able.stream().findFirst();
     }
 

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 
@@ -17,6 +18,18 @@ final class WatchedDisk {
             if (method.getName().equals("open")) beforeOpen.accept((String) args[0]);
             try {
                 return method.invoke(real, args);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, calls);
+    }
+
+    /** Returns a disk that says that it has so many bytes left. */
+    static Disk withFreeBytes(Disk real, LongSupplier freeBytes) {
+        InvocationHandler calls = (self, method, args) -> {
+            try {
+                return method.getName().equals("usableBytes") ? freeBytes.getAsLong() : method.invoke(real, args);
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }
