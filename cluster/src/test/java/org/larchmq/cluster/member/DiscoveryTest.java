@@ -48,6 +48,21 @@ class DiscoveryTest {
         }
     }
 
+    /** Two databases keep the channels apart, as a blocked port does. */
+    @Test
+    void aConnectedBrokerThatJGroupsDoesNotReachIsNamed() {
+        try (SaidInLog log = new SaidInLog()) {
+            TestMember first = members.start(Options.first(), with(database("one"), true));
+            TestMember second = members.start(Options.joining(first), with(database("other"), false));
+            second.hurryUntil("it says so", () -> log.count("LMQ520") > 0);
+            log.await(first.address() + " is connected, but JGroups does not reach it", "open cluster.groupPort");
+        }
+    }
+
+    private static GroupSettings database(String name) {
+        return new GroupSettings(0, "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1", "", Password.NONE);
+    }
+
     @Test
     void bootstrapMakesNoSecondClusterWhenASeedHasOne() {
         TestMember first = members.start(Options.first(), Extras.NONE);
