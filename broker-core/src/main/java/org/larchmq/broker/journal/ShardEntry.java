@@ -21,8 +21,9 @@ public sealed interface ShardEntry extends Entry {
     EntryKind CLUSTER_CHANGED = new EntryKind(
             31,
             "CLUSTER_CHANGED",
-            "clusterId 8, featureLevel 4, voters 4, per voter: replicaId 8, address name: whose votes and flushes count from here"
-                    + " on, committed or not",
+            "clusterId 8, featureLevel 4, voters 4, per voter: replicaId 8, address name; removed 4, per removed replica:"
+                    + " replicaId 8; settings name (name=value with spaces between them; %20 and %25 in a value stand for space and %)."
+                    + " The votes and flushes of these voters count from here on, committed or not",
             ClusterChanged::decode);
 
     List<EntryKind> KINDS = List.of(EPOCH_STARTED, CLEANLY_STOPPED, SNAPSHOT_PART, CLUSTER_CHANGED);
@@ -89,13 +90,14 @@ public sealed interface ShardEntry extends Entry {
     }
 
     /**
-     * The log has other replicas from here on.
+     * The log has other replicas, or the cluster other settings, from here on.
      *
      * @param featureLevel the newest kind of entry that every replica knows
      * @param voters       at most seven
      * @param removed      replicas that an operator has removed, the newest last: they do not come back
+     * @param settings     those that all brokers are to have, as name=value with spaces between them
      */
-    record ClusterChanged(long clusterId, int featureLevel, List<Voter> voters, List<Long> removed)
+    record ClusterChanged(long clusterId, int featureLevel, List<Voter> voters, List<Long> removed, String settings)
             implements ShardEntry {
         private static final int LEAST_VOTER_BYTES = 10, REMOVED_BYTES = 8;
 
@@ -118,6 +120,7 @@ public sealed interface ShardEntry extends Entry {
             for (Voter voter : voters) out.putLong(voter.replicaId).putShortString(voter.address);
             out.putInt(removed.size());
             for (long replicaId : removed) out.putLong(replicaId);
+            out.putShortString(settings);
         }
 
         /** Also reads what the state keeps of it. */
@@ -130,7 +133,7 @@ public sealed interface ShardEntry extends Entry {
             }
             List<Long> removed = new ArrayList<>();
             for (int left = in.getCount(REMOVED_BYTES); left > 0; left--) removed.add(in.getLong());
-            return new ClusterChanged(clusterId, featureLevel, voters, removed);
+            return new ClusterChanged(clusterId, featureLevel, voters, removed, in.getShortString());
         }
     }
 }

@@ -143,7 +143,8 @@ public final class EntrySamples {
                         -3,
                         1,
                         List.of(new ClusterChanged.Voter(1L << 62, "a:5684"), new ClusterChanged.Voter(-1, "")),
-                        List.of(-2L, 7L)),
+                        List.of(-2L, 7L),
+                        "a=1 b=2"),
                 new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId));
     }
 }

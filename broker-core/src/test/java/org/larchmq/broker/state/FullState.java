@@ -35,7 +35,7 @@ final class FullState {
         shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));
         shard.apply(new SettingChanged("queue://orders", "ordering", "none"));
         shard.apply(new AccessChanged("rules/whole", "yes"));
-        shard.apply(new ClusterChanged(3, 1, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of()));
+        shard.apply(new ClusterChanged(3, 1, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of(), "a=1"));
         return shard;
     }
 

@@ -25,7 +25,7 @@ class OutcomesTest {
     private long cancelled;
 
     private void foundCluster() {
-        shard.apply(new ClusterChanged(7, 1, List.of(), List.of()));
+        shard.apply(new ClusterChanged(7, 1, List.of(), List.of(), ""));
     }
 
     private long cancel(int messages) {

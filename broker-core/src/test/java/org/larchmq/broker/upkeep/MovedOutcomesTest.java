@@ -36,7 +36,7 @@ class MovedOutcomesTest {
     private final CommitLog log = broker.shard.log();
 
     private void cancelInACluster() {
-        broker.journal().append(new ClusterChanged(7, 1, List.of(), List.of()));
+        broker.journal().append(new ClusterChanged(7, 1, List.of(), List.of(), ""));
         for (long first = 0; first < IDS; first += IDS_PER_ENTRY) {
             broker.journal()
                     .append(new DelayCancelled(LongStream.range(first, first + IDS_PER_ENTRY)

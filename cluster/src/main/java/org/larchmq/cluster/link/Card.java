@@ -57,7 +57,7 @@ public record Card(
     }
 
     /** These texts are shown to people and read by programs, line by line. */
-    private static String text(ByteReader in) {
+    static String text(ByteReader in) {
         String text = in.getShortString();
         if (text.chars().anyMatch(Character::isISOControl)) throw new BadMessage("a name has control characters", null);
         return text;

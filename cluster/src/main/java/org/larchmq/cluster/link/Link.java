@@ -24,7 +24,7 @@ import org.larchmq.message.ProtocolException;
  */
 final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     static final int MAGIC = 0x4C4D514C; // "LMQL"
-    static final int VERSION = 5;
+    static final int VERSION = 6;
     private static final int FRAME_HEAD_BYTES = Integer.BYTES + 1;
     private static final long SILENCE_MILLIS = 3_000, ALIVE_MILLIS = 500, STRANGER_SECONDS = 30;
 

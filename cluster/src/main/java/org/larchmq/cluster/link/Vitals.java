@@ -8,7 +8,8 @@ import org.larchmq.message.ByteWriter;
 
 /**
  * How a broker is, told to the others once a second. On the wire: clockMillis 8, freeBytes 8, logEnd 8, drained 1,
- * wrongClock 1, diskFull 1, groupPort 2, safeOffset 8, count 4, and so many times replica 8 and its safeOffset 8.
+ * wrongClock 1, diskFull 1, groupPort 2, safeOffset 8, count 4, and so many times replica 8 and its safeOffset 8;
+ * settings, a name.
  *
  * @param clockMillis  its wall clock when it said so
  * @param freeBytes    what its disk has left; -1 while that is not known
@@ -19,6 +20,7 @@ import org.larchmq.message.ByteWriter;
  * @param groupPort    where its JGroups channel listens; 0 while it has none
  * @param safeOffset   up to where its log is committed and on its disk; -1 while its store is not open
  * @param heardOffsets the safeOffset that it has heard last from each of the other voters
+ * @param settings     those of the cluster, as its log has them; empty while it does not know them
  */
 public record Vitals(
         long clockMillis,
@@ -29,7 +31,8 @@ public record Vitals(
         boolean diskFull,
         int groupPort,
         long safeOffset,
-        Map<ReplicaId, Long> heardOffsets) {
+        Map<ReplicaId, Long> heardOffsets,
+        String settings) {
     private static final int MOST_HEARD = 64;
 
     public Vitals {
@@ -46,6 +49,7 @@ public record Vitals(
                 .putShort(groupPort);
         out.putLong(safeOffset).putInt(heardOffsets.size());
         heardOffsets.forEach((replica, offset) -> out.putLong(replica.bits()).putLong(offset));
+        out.putShortString(settings);
     }
 
     static Vitals decode(ByteReader in) {
@@ -58,7 +62,8 @@ public record Vitals(
                 in.getByte() != 0,
                 in.getUnsignedShort(),
                 in.getLong(),
-                heardOffsets(in));
+                heardOffsets(in),
+                Card.text(in));
     }
 
     private static Map<ReplicaId, Long> heardOffsets(ByteReader in) {

@@ -208,11 +208,18 @@ public final class Directory {
         return others;
     }
 
+    /** Makes a cluster that keeps the settings in the log; see {@link #found(Roster, long, ReplicaId, String)}. */
+    QuorumFile found(Roster roster, long clusterId, ReplicaId replica) {
+        return found(roster, clusterId, replica, "");
+    }
+
     /**
      * Makes a cluster of which this is the only member, with all that the directory has. Whoever had the same log is not let
      * in. The last step counts: cut short, it is begun again.
+     *
+     * @param shared the text of its {@link SharedSettings}; empty to keep those in the log
      */
-    QuorumFile found(Roster roster, long clusterId, ReplicaId replica) {
+    QuorumFile found(Roster roster, long clusterId, ReplicaId replica, String shared) {
         FollowerStore store = open();
         int epoch;
         try {
@@ -221,8 +228,10 @@ public final class Directory {
             List<Long> others = others(leading, replica, roster);
             // the cluster of a restored backup may still run, and must not be told to stop
             if (!isMember()) others = List.of();
-            if (leading.state().cluster() == null) leading.copyOutcomes();
-            leading.journal().append(roster.write(new VoterSet(List.of(replica)), others, roster.knownLevel()));
+            ClusterChanged before = leading.state().cluster();
+            if (before == null) leading.copyOutcomes();
+            String first = shared.isEmpty() && before != null ? before.settings() : shared;
+            leading.journal().append(roster.write(new VoterSet(List.of(replica)), others, roster.knownLevel(), first));
             leading.log().write();
             leading.log().force();
             proveFlushed(leading.log().replica());

@@ -78,6 +78,7 @@ final class Health {
         }
         long nowMillis = place.clock().currentTimeMillis();
         long safeOffset = life == null || life.isOver() ? -1 : life.replicas().safeOffset();
+        String settings = life == null || life.isOver() ? "" : life.replicas().settingsText();
         return new Vitals(
                 nowMillis,
                 freeBytes,
@@ -87,7 +88,8 @@ final class Health {
                 isDiskFull(life),
                 groupPort.getAsInt(),
                 safeOffset,
-                heardOffsets);
+                heardOffsets,
+                settings);
     }
 
     private boolean isDiskFull(Life life) {

@@ -48,7 +48,7 @@ final class Joining {
         long clusterId = randomness.nextLong() | 1; // 0 is none
         Roster first = new Roster(clusterId, self.release().featureLevel());
         first.met(self);
-        return directory.found(first, clusterId, self.replica());
+        return directory.found(first, clusterId, self.replica(), self.settings());
     }
 
     /** Keeps a first broker that has lost its disk, and is still started with --bootstrap, from making a second cluster. */
@@ -107,8 +107,8 @@ final class Joining {
     void sayIfLate() {
         if (looks++ % NEXT_WORD_LOOKS != FIRST_WORD_LOOKS) return;
         LOG.warn(
-                "LMQ507 No broker of cluster '{}' answers at {}: this one waits for it, and joins then. If it never comes, check"
-                        + " --seed, and whether the first broker was started with --bootstrap",
+                "LMQ507 No broker of cluster '{}' answers at {}, or none has its log yet: this one waits for it, and joins then."
+                        + " If it never comes, check --seed, and whether the first broker was started with --bootstrap",
                 cluster.name(),
                 cluster.seeds().isEmpty()
                         ? "the addresses from cluster.discovery"
@@ -116,14 +116,16 @@ final class Joining {
     }
 
     /**
-     * Whether this new broker may join the cluster of another one now. The host has not compared the settings if the two met
-     * before it was a member.
+     * Whether this new broker may join the cluster of another one now. It waits until a host knows the settings in the
+     * log, since the host's own may differ. Call it after the host was heard.
      *
      * @throws CannotJoin when the settings or the clocks differ
      */
     boolean mayJoin(Card self, Card host, Health health) {
         if (host.clusterId() == 0 || self.clusterId() != 0) return false;
-        String why = unlike(host, self);
+        String ofCluster = health.of(host.replica()).settings();
+        if (ofCluster.isEmpty()) return false;
+        String why = unlike(SharedSettings.parse(ofCluster), self);
         if (why != null) throw new CannotJoin(why);
         return clocksAgree(host, health);
     }
@@ -173,18 +175,16 @@ final class Joining {
         if (why == null && replicas != null && knownLevel < replicas.featureLevel()) {
             why = tooOld("the broker at " + other.address(), knownLevel, replicas.featureLevel());
         }
-        if (why == null && other.clusterId() == 0 && self.clusterId() != 0) why = unlike(self, other);
         return why == null ? null : new Refusal(why, false);
     }
 
-    /** A new broker has to be like the others. One that belongs to them may differ while a setting is changed, one by one. */
-    private static String unlike(Card self, Card other) {
-        SharedSettings wanted = SharedSettings.of(self);
-        SharedSettings given = SharedSettings.of(other);
+    /** Says how a new broker differs from its cluster; null when it does not. A member may differ while a setting is changed. */
+    static String unlike(SharedSettings wanted, Card self) {
+        SharedSettings given = SharedSettings.of(self);
         List<String> names = wanted.differences(given);
         if (names.isEmpty()) return null;
-        return "the broker at " + other.address() + " has other settings than cluster '" + self.clusterName() + "': "
-                + given.shown(names) + ". Remedy: start it with " + wanted.asArguments(names, self.address());
+        return "the broker at " + self.address() + " has other settings than cluster '" + self.clusterName() + "': "
+                + given.shown(names) + ". Remedy: start it with " + wanted.asArguments(names);
     }
 
     private static String strangers(Card self, Card other) {

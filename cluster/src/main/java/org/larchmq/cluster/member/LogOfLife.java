@@ -219,14 +219,14 @@ final class LogOfLife implements StoreLog.OwnEntries {
     public void changeVoters(VoterSet voters) {
         List<Long> removed = removed();
         for (ReplicaId id : forQuorum.voters().ids()) if (!voters.contains(id)) removed.add(id.bits());
-        write(voters, removed, featureLevel());
+        write(voters, removed, featureLevel(), settings());
     }
 
     /** Has a replica that does not vote come back no more. */
     void removeLearner(ReplicaId id) {
         List<Long> removed = removed();
         removed.add(id.bits());
-        write(forQuorum.voters(), removed, featureLevel());
+        write(forQuorum.voters(), removed, featureLevel(), settings());
     }
 
     /** The highest level of entries that may be written; 0 while the log has not said so. */
@@ -236,12 +236,22 @@ final class LogOfLife implements StoreLog.OwnEntries {
     }
 
     void raiseFeatureLevel(int level) {
-        write(forQuorum.voters(), removed(), level);
+        write(forQuorum.voters(), removed(), level, settings());
     }
 
-    private void write(VoterSet voters, List<Long> removed, int featureLevel) {
+    /** The text of the cluster's {@link SharedSettings}; empty while the log has not named them. */
+    String settings() {
+        ClusterChanged cluster = store.state().cluster();
+        return cluster == null ? "" : cluster.settings();
+    }
+
+    void changeSettings(String settings) {
+        write(forQuorum.voters(), removed(), featureLevel(), settings);
+    }
+
+    private void write(VoterSet voters, List<Long> removed, int featureLevel, String settings) {
         List<Long> newest = removed.subList(Math.max(0, removed.size() - MOST_REMOVED), removed.size());
-        leading.journal().append(roster.write(voters, newest, featureLevel));
+        leading.journal().append(roster.write(voters, newest, featureLevel, settings));
         leading.journal().limitTo(featureLevel);
         leading.log().write();
         changedAt = store.log().endOffset();

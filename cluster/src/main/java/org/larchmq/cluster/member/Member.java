@@ -200,12 +200,12 @@ public final class Member implements Exchange, Life.Listener {
         Standing.members(self, links).forEach(roster::met); // the log may name older addresses
         reports.look(life.leader() == null, () -> standing().missing());
         if (life.replicas().isRemoved(self.replica())) removed(Joining.removed(cluster.name(), self.address()));
+        reports.settings(self, life.replicas().settings());
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
-        voting.grow(life);
-        life.replicas().keepAddresses();
-        if (isUnwilling || life.damage().hasFailedRead())
-            voting.successor(life, health, true).ifPresent(this::handOver);
+        voting.update(life, self);
+        boolean wantsToGo = isUnwilling || life.damage().hasFailedRead();
+        new Succession(life, self, links, health).better(wantsToGo).ifPresent(this::handOver);
     }
 
     private void sayIfSettingsChanged() {
@@ -373,7 +373,7 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     private Departure handOverToAny() {
-        handOver(voting.successor(life, health, false).orElse(null));
+        handOver(new Succession(life, self, links, health).best().orElse(null));
         return departure;
     }
 

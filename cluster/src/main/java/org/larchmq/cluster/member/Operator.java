@@ -90,6 +90,7 @@ final class Operator {
         Life life = view.life();
         if (view.self().replica().equals(to)) return Reply.done("it leads already");
         boolean isAble = to != null
+                && links.card(to) != null
                 && life.quorum().voters().contains(to)
                 && life.quorum().isInStep(to, life.now());
         if (to != null && !isAble) {
@@ -102,7 +103,13 @@ final class Operator {
                     "replica " + to + " would hand over again at once: it is drained, or its clock is wrong."
                             + " Remedy: 'larchmq cluster drain --end' for that broker, or synchronise the clocks");
         }
-        Optional<ReplicaId> next = to != null ? Optional.of(to) : voting.successor(life, health, false);
+        Succession succession = new Succession(life, view.self(), links, health);
+        List<String> differences = to == null ? List.of() : succession.differences(links.card(to));
+        if (!differences.isEmpty() && succession.hasFitVoter()) {
+            return Reply.refused("replica " + to + " would hand over again at once: it differs from the cluster in "
+                    + String.join(", ", differences) + ". Remedy: give all brokers the same settings");
+        }
+        Optional<ReplicaId> next = to != null ? Optional.of(to) : succession.best();
         if (next.isEmpty()) {
             return Reply.refused(
                     "no other replica is in step, so that none can lead. Remedy: start the others, and wait until"

@@ -47,6 +47,22 @@ final class Replicas {
         written();
     }
 
+    /** The settings of the cluster. There are none while this replica copies the log, which may begin with older ones. */
+    SharedSettings settings() {
+        return SharedSettings.parse(settingsText());
+    }
+
+    /** Returns {@link #settings} as they stand in the log. */
+    String settingsText() {
+        return life.quorum().isRepairing() && !log.leads() ? "" : log.settings();
+    }
+
+    /** Writes other settings, unless the disk is full. The caller has checked that all voters have them. */
+    void changeSettings(String text) {
+        life.step(() -> log.changeSettings(text));
+        written();
+    }
+
     private void written() {
         life.step(() -> life.quorum().written(life.now()));
         life.writtenBeside();

@@ -19,6 +19,7 @@ final class Reports {
 
     private final Map<String, String> refusals = new HashMap<>();
     private final Map<ReplicaId, String> saidDifferences = new HashMap<>();
+    private String saidOwnDifferences = "";
     private int looks;
 
     /** Looks whether somebody leads, some times a second, and says when nobody does for long. */
@@ -47,6 +48,27 @@ final class Reports {
                 other.address(),
                 differences,
                 own.shown(names));
+    }
+
+    /** Says what this broker has set otherwise than the log: once, and again when that changes. */
+    void settings(Card self, SharedSettings ofCluster) {
+        if (ofCluster.values().isEmpty()) return;
+        SharedSettings own = SharedSettings.of(self);
+        List<String> names = own.differences(ofCluster);
+        String differences = own.shown(names);
+        if (differences.equals(saidOwnDifferences)) return;
+        saidOwnDifferences = differences;
+        if (names.isEmpty()) {
+            LOG.info("This broker and its cluster have the same settings again");
+            return;
+        }
+        LOG.warn(
+                "LMQ576 This broker has {}, and its cluster has {}. It leads only while no broker with the cluster's values can,"
+                        + " and then decides by its own. Remedy: start it with {}; or, to change the cluster's values, give the"
+                        + " new ones to all brokers",
+                differences,
+                ofCluster.shown(names),
+                ofCluster.asArguments(names));
     }
 
     /** Another broker leads. @param card of the leader, if it is connected */

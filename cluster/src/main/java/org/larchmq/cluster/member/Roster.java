@@ -47,11 +47,11 @@ final class Roster {
         return VoterSet.of(ids);
     }
 
-    /** The entry that names voters, and who is none any more. */
-    ClusterChanged write(VoterSet voters, List<Long> removed, int featureLevel) {
+    /** The entry that names voters, who is none any more, and the settings of the cluster. */
+    ClusterChanged write(VoterSet voters, List<Long> removed, int featureLevel, String settings) {
         List<ClusterChanged.Voter> named = new ArrayList<>();
         for (ReplicaId id : voters.ids()) named.add(new ClusterChanged.Voter(id.bits(), address(id)));
-        return new ClusterChanged(clusterId, featureLevel, named, removed);
+        return new ClusterChanged(clusterId, featureLevel, named, removed, settings);
     }
 
     /** Whether an entry names each of its voters at the address that is known here. */

@@ -19,6 +19,7 @@ import org.larchmq.message.Units;
 /**
  * The settings that all brokers of a cluster are to have, so that what clients may do and what becomes of their messages does not
  * depend on who leads. A leader decides by them and writes down the result; no replica needs them to apply the log.
+ * The values in the log are the cluster's, and a card has those of its broker.
  *
  * @param values texts by the names of the settings
  */
@@ -26,12 +27,15 @@ record SharedSettings(Map<String, String> values) {
     /** There may be any number of rules, so their value is a checksum. */
     private static final String RULES = "destinations.rules";
 
-    private static final String FLUSH = "store.flush";
+    /** A longer value is replaced by a checksum, too, so that the text fits into a card and into an entry. */
+    private static final int LONGEST_VALUE = 256;
+
+    private static final String FLUSH = "store.flush", REPLICAS = "cluster.replicas", CHECKSUM = "checksum-";
 
     static SharedSettings of(ClusterSettings cluster, BrokerSettings broker) {
         Map<String, String> values = new LinkedHashMap<>();
         long segmentBytes = broker.store().segmentSizeBytes();
-        values.put("cluster.replicas", "" + cluster.replicas());
+        values.put(REPLICAS, "" + cluster.replicas());
         values.put("store.segmentSize", segmentBytes == 0 ? "auto" : "" + segmentBytes);
         values.put(FLUSH, broker.store().flush().name().toLowerCase(Locale.ROOT));
         values.put("security.anonymous", "" + broker.authenticator().letsAnyoneIn());
@@ -55,6 +59,7 @@ record SharedSettings(Map<String, String> values) {
             values.put(setting.name(), destinations.ofAll().getOrDefault(setting, setting.defaultText()));
         }
         values.put(RULES, checksum(destinations.rules()));
+        values.replaceAll((name, value) -> value.length() > LONGEST_VALUE ? checksum(List.of(value)) : value);
         return new SharedSettings(values);
     }
 
@@ -63,16 +68,24 @@ record SharedSettings(Map<String, String> values) {
         rules.values()
                 .forEach((pattern, settings) ->
                         settings.forEach((setting, value) -> lines.add(pattern + " " + setting.name() + "=" + value)));
-        if (lines.isEmpty()) return "none";
-        CRC32C crc = new CRC32C();
-        lines.stream().sorted().forEach(line -> crc.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
-        return "checksum-%08x".formatted(crc.getValue());
+        return lines.isEmpty() ? "none" : checksum(lines);
     }
 
-    /** Reads what {@link #text} has written on the card of a broker. */
+    private static String checksum(List<String> lines) {
+        CRC32C crc = new CRC32C();
+        lines.stream().sorted().forEach(line -> crc.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
+        return CHECKSUM + "%08x".formatted(crc.getValue());
+    }
+
+    /** Returns the values that a broker runs with. */
     static SharedSettings of(Card card) {
+        return parse(card.settings());
+    }
+
+    /** Reads what {@link #text} has written. */
+    static SharedSettings parse(String text) {
         Map<String, String> values = new LinkedHashMap<>();
-        for (String setting : card.settings().split(" ")) {
+        for (String setting : text.split(" ")) {
             String[] parts = setting.split("=", 2);
             if (parts.length == 2)
                 values.put(parts[0], parts[1].replace("%20", " ").replace("%25", "%"));
@@ -86,6 +99,12 @@ record SharedSettings(Map<String, String> values) {
                 .map(setting -> setting.getKey() + "="
                         + setting.getValue().replace("%", "%25").replaceAll("[ \\p{Cc}]", "%20"))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** How many replicas are to vote; a broker's own value counts when these settings do not say. */
+    int replicasOr(ClusterSettings own) {
+        String value = values.getOrDefault(REPLICAS, "");
+        return value.matches("[1-7]") ? Integer.parseInt(value) : own.replicas();
     }
 
     /** Whether the broker confirms entries before it has flushed them. */
@@ -112,15 +131,21 @@ record SharedSettings(Map<String, String> values) {
         return setting.contains(" ") ? "'" + setting + "'" : setting;
     }
 
-    /** Says what another broker has to be started with to have some of them. @param address of the broker that has them */
-    String asArguments(List<String> names, String address) {
+    /** Says what another broker has to be started with to have some of them. */
+    String asArguments(List<String> names) {
         List<String> parts = new ArrayList<>();
         String options = names.stream()
-                .filter(name -> !name.equals(RULES))
+                .filter(name -> !isChecksum(name))
                 .map(name -> "--set " + shown(name))
                 .collect(Collectors.joining(" "));
         if (!options.isEmpty()) parts.add(options);
-        if (names.contains(RULES)) parts.add("the " + RULES + " of the broker at " + address);
+        for (String name : names) {
+            if (isChecksum(name)) parts.add("the " + name + " of a broker that 'larchmq cluster status' does not mark");
+        }
         return String.join(" and ", parts);
+    }
+
+    private boolean isChecksum(String name) {
+        return name.equals(RULES) || values.get(name).startsWith(CHECKSUM);
     }
 }

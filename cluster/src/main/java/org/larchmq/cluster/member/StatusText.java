@@ -14,12 +14,16 @@ final class StatusText {
     private final Operator.View view;
     private final Health health;
     private final VoterSet voters;
+    private final SharedSettings ofCluster;
     private final StringBuilder text = new StringBuilder();
 
     private StatusText(Operator.View view, Health health) {
         this.view = view;
         this.health = health;
         this.voters = view.life() == null ? VoterSet.NONE : view.life().quorum().voters();
+        this.ofCluster = view.life() == null
+                ? SharedSettings.parse("")
+                : view.life().replicas().settings();
     }
 
     static String of(ClusterSettings cluster, Operator.View view, Health health) {
@@ -36,7 +40,7 @@ final class StatusText {
         text.append("\tjoined=").append(standing.clusterId() != 0);
         text.append("\tepoch=").append(standing.epoch());
         text.append("\treplicas=").append(voters.size());
-        text.append("\twanted=").append(cluster.replicas());
+        text.append("\twanted=").append(ofCluster.replicasOr(cluster));
         text.append("\tmajority=").append(voters.majority());
         text.append("\tanswers=").append(view.serves() ? "leader" : "follower");
         text.append("\tleader=")
@@ -67,7 +71,7 @@ final class StatusText {
         text.append("\tversion=").append(card.release().version());
         text.append("\tfeatureLevel=").append(card.release().featureLevel());
         text.append("\tid=").append(id);
-        List<String> differences = SharedSettings.of(view.self()).differences(SharedSettings.of(card));
+        List<String> differences = ofCluster.differences(SharedSettings.of(card));
         if (!differences.isEmpty()) text.append("\totherSettings=").append(String.join(",", differences));
         if (vitals != null) {
             if (view.serves()) text.append("\tbehindBytes=").append(isSelf ? 0 : health.behindBytes(id));

@@ -13,7 +13,10 @@ import org.larchmq.cluster.quorum.core.Quorum;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides on the leader which replicas vote: by itself until there are enough, and as an operator says. On the shard's loop. */
+/**
+ * Decides on the leader which replicas vote: by itself until there are enough, and as an operator says. Keeps their addresses and
+ * their common settings in the log. On the shard's loop.
+ */
 final class Voting {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
@@ -27,8 +30,30 @@ final class Voting {
         this.links = links;
     }
 
-    /** Makes a replica that has caught up a voter, until there are enough. Called some times a second. */
-    void grow(Life life) {
+    /** Writes the next change that is due, if the last one is committed. Called some times a second. */
+    void update(Life life, Card self) {
+        adoptSettings(life, self);
+        grow(life);
+        life.replicas().keepAddresses();
+    }
+
+    /** Makes this broker's settings the cluster's when all voters are connected and have them. */
+    private void adoptSettings(Life life, Card self) {
+        Replicas replicas = life.replicas();
+        if (replicas.isChanging() || replicas.settingsText().equals(self.settings())) return;
+        for (ReplicaId voter : life.quorum().voters().without(self.replica()).ids()) {
+            Card card = links.card(voter);
+            if (card == null || !card.settings().equals(self.settings())) return;
+        }
+        SharedSettings before = replicas.settings();
+        replicas.changeSettings(self.settings());
+        SharedSettings after = replicas.settings();
+        List<String> names = after.differences(before);
+        if (!names.isEmpty()) LOG.info("The cluster has {} from now on, since all its replicas do", after.shown(names));
+    }
+
+    /** Makes a replica that has caught up a voter, until there are enough. */
+    private void grow(Life life) {
         if (life.replicas().isChanging()) return; // until then nobody counts as removed
         VoterSet voters = life.quorum().voters();
         List<Card> ready = new ArrayList<>();
@@ -40,14 +65,16 @@ final class Voting {
             if (id.equals(preferred)) ready.add(0, card);
             else ready.add(card);
         }
-        if (voters.size() >= cluster.replicas() || ready.isEmpty()) return;
+        if (ready.isEmpty()) return;
+        int wanted = life.replicas().settings().replicasOr(cluster);
+        if (voters.size() >= wanted) return;
         Card next = ready.get(0);
         if (life.replicas().changeVoters(voters.with(next.replica())).isPresent()) return; // it is tried again
         LOG.info(
                 "The broker at {} has caught up: {} of {} replicas confirm from now on",
                 next.address(),
                 voters.size() + 1,
-                cluster.replicas());
+                wanted);
     }
 
     /** A disk that is lost and a disk that is not mounted look the same from here; only an operator can tell. */
@@ -66,23 +93,6 @@ final class Voting {
                     voter,
                     card.replica());
         }
-    }
-
-    /**
-     * A voter that has everything and may lead now.
-     *
-     * @param mustBeWilling whether none is better than one that is drained, or has a wrong clock
-     */
-    Optional<ReplicaId> successor(Life life, Health health, boolean mustBeWilling) {
-        VoterSet voters = life.quorum().voters();
-        List<ReplicaId> able = voters.ids().stream()
-                .filter(voter -> !voter.equals(life.quorum().leader()) && links.card(voter) != null)
-                .filter(voter -> life.quorum().isInStep(voter, life.now()))
-                .toList();
-        Optional<ReplicaId> best = able.stream()
-                .filter(voter -> health.isWilling(voter, voters) && !health.wouldHandBack(voter, life))
-                .findFirst();
-        return best.isPresent() || mustBeWilling ? best : able.stream().findFirst();
     }
 
     /**
@@ -126,7 +136,7 @@ final class Voting {
     Optional<Reply> obstacleToReplacing(Life life, ReplicaId old, ReplicaId next) {
         if (next == null) return Optional.empty();
         VoterSet voters = life.quorum().voters();
-        int wanted = cluster.replicas();
+        int wanted = life.replicas().settings().replicasOr(cluster);
         String remedy = ". Remedy: name a broker that was started with an empty data directory and --seed";
         String removal = "'larchmq cluster remove " + old + "'";
         if (voters.contains(next)) {

@@ -145,6 +145,7 @@ class BadInputTest {
     void anonymousLoginsThatAReloadChangesOnOneBrokerAreReportedEachTime() {
         TestMember first = first();
         TestMember second = start(Options.joining(first));
+        first.awaitInStep(2, 2);
         for (int time = 1; time <= 2; time++) {
             long times = time;
             second.letAnyoneIn(false);
@@ -162,9 +163,8 @@ class BadInputTest {
     @Test
     void aNewBrokerThatLetsAnyoneInIsRefusedByAClusterThatDoesNot() throws Exception {
         TestMember first = first();
-        TestMember second = start(Options.joining(first));
         first.letAnyoneIn(false);
-        second.awaitStatus("\totherSettings=security.anonymous");
+        log.await("The cluster has security.anonymous=false from now on");
         assertThat(refusal(Options.joining(first))).endsWith("start it with --set security.anonymous=false");
     }
 

@@ -80,8 +80,10 @@ class DiscoveryTest {
         });
         TestMember seed = members.begin(stopped.options.on(slow, 0), Extras.NONE);
         try (SaidInLog log = new SaidInLog()) {
-            members.start(Options.joining(seed), with(GroupSettings.DEFAULT, true));
-            assertThat(log.count("LMQ508")).isEqualTo(1);
+            TestMember joining = members.begin(Options.joining(seed), with(GroupSettings.DEFAULT, true));
+            log.await("LMQ508");
+            freed.complete(null);
+            joining.awaitJoined();
         } finally {
             freed.complete(null);
         }

@@ -43,7 +43,7 @@ class EarlySeedTest {
         }
     }
 
-    /** The store of the seed stays closed, or it would name the leader, which refuses the new broker itself. */
+    /** The seed cannot tell the settings of the cluster while its store is closed. */
     @Test
     void aBrokerWithOtherSettingsIsRefusedAllTheSame() throws Exception {
         CompletableFuture<Void> founds = new CompletableFuture<>();
@@ -54,6 +54,10 @@ class EarlySeedTest {
             TestMember unlike = members.begin(Options.joining(seed).of(5, 1 << 20, 0), Extras.NONE);
             seed.awaitStatus("broker=" + unlike.address());
             founds.complete(null);
+            seed.awaitStatus("joined=true");
+            for (int i = 0; i < 3; i++) seed.awaitLooks();
+            assertThat(unlike.hasJoinedOrFailed()).isFalse();
+            seedOpens.complete(null);
 
             assertThat(unlike.refusal()).endsWith("Remedy: start it with --set cluster.replicas=3");
             assertThat(Directory.isMember(unlike.options.disk())).isFalse();

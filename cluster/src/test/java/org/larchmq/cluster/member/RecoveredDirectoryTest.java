@@ -37,7 +37,7 @@ class RecoveredDirectoryTest {
         found(disk, OLD_CLUSTER);
         FollowerStore store = directory(disk).open();
         RecoveredStore leading = store.lead();
-        leading.journal().append(new ClusterChanged(OLD_CLUSTER, LEVEL, voters, removed));
+        leading.journal().append(new ClusterChanged(OLD_CLUSTER, LEVEL, voters, removed, "a=1"));
         store.close();
         return disk;
     }
@@ -91,5 +91,13 @@ class RecoveredDirectoryTest {
         found(disk, NEW_CLUSTER);
         assertThat(refusal(disk)).isEmpty();
         assertThat(lastChange(disk).removed()).containsExactly(OTHER.replicaId());
+    }
+
+    /** The command is not given the settings that the broker is started with. */
+    @Test
+    void aRecoveredClusterKeepsTheSettingsInItsLog() {
+        SimulatedDisk disk = memberWith(List.of(SELF, OTHER), List.of());
+        found(disk, NEW_CLUSTER);
+        assertThat(lastChange(disk).settings()).isEqualTo("a=1");
     }
 }

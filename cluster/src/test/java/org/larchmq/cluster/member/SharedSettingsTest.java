@@ -15,7 +15,6 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Refusal;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.quorum.ReplicaId;
 
@@ -24,22 +23,15 @@ class SharedSettingsTest {
     private static final ClusterSettings CLUSTER = new ClusterSettings("shop", false, List.of(), 0, 3, 8);
     private static final BrokerSettings USUAL = BrokerSettings.defaults(Path.of("data"));
 
-    private static Card card(long clusterId, String settings) {
-        return new Card(
-                clusterId,
-                new ReplicaId(clusterId),
-                "shop",
-                "b:" + (clusterId + 1),
-                "",
-                "",
-                new Release("", 1),
-                settings);
+    private static String refusal(String ofCluster, String ofNewBroker) {
+        Card card = new Card(0, new ReplicaId(1), "shop", "b:1", "", "", new Release("", 1), ofNewBroker);
+        return Joining.unlike(SharedSettings.parse(ofCluster), card);
     }
 
-    private static Refusal refusal(BrokerSettings ofCluster, BrokerSettings ofNewBroker) {
-        Card member = card(1, SharedSettings.of(CLUSTER, ofCluster).text());
-        return new Joining(CLUSTER)
-                .refusal(member, card(0, SharedSettings.of(CLUSTER, ofNewBroker).text()), null);
+    private static String refusal(BrokerSettings ofCluster, BrokerSettings ofNewBroker) {
+        return refusal(
+                SharedSettings.of(CLUSTER, ofCluster).text(),
+                SharedSettings.of(CLUSTER, ofNewBroker).text());
     }
 
     private static BrokerSettings withRule(String queue) {
@@ -63,14 +55,15 @@ class SharedSettingsTest {
     @ParameterizedTest
     @MethodSource("others")
     void aNewBrokerIsToldWhichSettingItLacks(BrokerSettings ofCluster, String setting) {
-        assertThat(refusal(ofCluster, USUAL).why()).endsWith("Remedy: start it with --set " + setting);
+        assertThat(refusal(ofCluster, USUAL)).endsWith("Remedy: start it with --set " + setting);
         assertThat(refusal(ofCluster, ofCluster)).isNull();
     }
 
     @Test
     void aNewBrokerNeedsTheSameRulesForDestinations() {
-        assertThat(refusal(withRule("old"), withRule("older")).why())
-                .endsWith("Remedy: start it with the destinations.rules of the broker at b:2");
+        assertThat(refusal(withRule("old"), withRule("older")))
+                .endsWith(
+                        "Remedy: start it with the destinations.rules of a broker that 'larchmq cluster status' does not mark");
         assertThat(refusal(withRule("old"), withRule("old"))).isNull();
     }
 
@@ -82,8 +75,16 @@ class SharedSettingsTest {
 
     @Test
     void aSettingThatOnlyOneVersionKnowsIsNoDifference() {
-        Joining joining = new Joining(CLUSTER);
-        assertThat(joining.refusal(card(1, "a=1 b=2"), card(0, "a=1 c=3"), null))
-                .isNull();
+        assertThat(refusal("a=1 b=2", "a=1 c=3")).isNull();
+    }
+
+    @Test
+    void aLongValueIsComparedByItsChecksum() {
+        String padded = "0," + " ".repeat(70_000);
+        BrokerSettings one = USUAL.with(DestinationSettings.REDELIVERY_DELAYS, padded + "1s");
+        BrokerSettings other = USUAL.with(DestinationSettings.REDELIVERY_DELAYS, padded + "2s");
+        assertThat(SharedSettings.of(CLUSTER, one).text()).hasSizeLessThan(2_000);
+        assertThat(refusal(one, other)).contains("start it with the redelivery.delays of a broker");
+        assertThat(refusal(one, one)).isNull();
     }
 }

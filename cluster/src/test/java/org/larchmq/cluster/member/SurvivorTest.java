@@ -88,7 +88,7 @@ class SurvivorTest {
         FollowerStore store = directory.open();
         RecoveredStore leading = store.lead();
         for (List<Voter> voters : changes) {
-            leading.journal().append(new ClusterChanged(CLUSTER, level, voters, List.of()));
+            leading.journal().append(new ClusterChanged(CLUSTER, level, voters, List.of(), ""));
         }
         leading.log().write();
         leading.log().force();

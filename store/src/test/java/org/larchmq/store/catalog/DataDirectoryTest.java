@@ -160,7 +160,7 @@ class DataDirectoryTest {
     void aDirectoryOfAnotherVersionIsNotTouched() {
         SimulatedDisk disk = new SimulatedDisk(1);
         new DataDirectory(disk).close();
-        ByteBuffer format = ByteBuffer.wrap(bytesOf(disk)).putInt(8, 4);
+        ByteBuffer format = ByteBuffer.wrap(bytesOf(disk)).putInt(8, 5);
         var crc = new java.util.zip.CRC32C();
         crc.update(format.array(), 4, 12);
         try (DiskFile file = disk.open("format", false)) {
@@ -169,7 +169,7 @@ class DataDirectoryTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> new DataDirectory(disk))
                     .hasMessageContaining("UNSUPPORTED_FORMAT")
-                    .hasMessageContaining("version 4, this release reads 5")
+                    .hasMessageContaining("version 5, this release reads 6")
                     .hasMessageContaining("start the version that wrote it");
         }
         assertThat(bytesOf(disk)).isEqualTo(format.array());
