@@ -116,6 +116,7 @@ final class Life {
         this.damage = new DamageWatch(this, store, loop, store.scrub(settings.store(), loop, place.clock()));
         log.onDamage((from, to) -> quorum.damaged(from, to, now.getAsLong()));
         damage.start();
+        store.log().readAheadOn(place.files());
     }
 
     DamageWatch damage() {

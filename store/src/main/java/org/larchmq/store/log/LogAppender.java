@@ -58,7 +58,6 @@ final class LogAppender {
         current = segment;
         epoch = lastEpoch;
         endOffset = writtenOffset = end;
-        space.topUp(end);
     }
 
     /** Entries that were written a moment ago; see {@link TailMemory#copy}. */

@@ -40,16 +40,20 @@ final class LogCopier {
         if (appender.hasAppended()) throw new IllegalStateException("a log that was led takes no copies");
         boolean begins = begins(range);
         boolean inHead = check(range);
+        boolean isBulk = space.isBulk(range.bytes().remaining());
         try {
             if (begins) beginSegment(range);
             Segment segment = files.last();
-            space.require(range.from() + range.bytes().remaining());
-            segment.write(range.bytes().duplicate(), range.from());
+            long end = range.from() + range.bytes().remaining();
+            if (isBulk) space.reserve(end);
+            else space.require(end);
+            segment.append(range.bytes().duplicate(), range.from());
         } catch (StoreException e) {
             if (!e.error().isPassing()) failure.set(e);
             throw e;
         }
         noteEpochs(range, epochs);
+        if (!isBulk) space.topUp(range.to());
         boolean newHead = begins && !range.segment().notFirst();
         if (newHead || inHead == heads.isComplete()) heads.recovered(!inHead, range.to(), files.all());
     }

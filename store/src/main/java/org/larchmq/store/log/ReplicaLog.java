@@ -1,6 +1,7 @@
 package org.larchmq.store.log;
 
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.StoreException;
@@ -22,6 +23,7 @@ public final class ReplicaLog {
     private final FlushProof proof;
     private final RangeReader reader;
     private final LogMender mender;
+    private ReadAhead readAhead; // null for none
 
     ReplicaLog(
             SegmentFiles files,
@@ -126,7 +128,15 @@ public final class ReplicaLog {
      */
     public LogRange read(long from, int maxBytes) {
         LogRange recent = appender.copyOfTail(from, maxBytes); // what a leader gives to followers, mostly
-        return recent != null ? recent : reader.read(from, appender.writtenOffset(), maxBytes);
+        if (recent != null) return recent;
+        LogRange stored = reader.read(from, appender.writtenOffset(), maxBytes);
+        if (stored != null && readAhead != null) readAhead.after(stored, appender.writtenOffset());
+        return stored;
+    }
+
+    /** Names a thread that fetches from the disk what {@link #read} is likely to need soon. It must never be interrupted. */
+    public void readAheadOn(Executor background) {
+        readAhead = new ReadAhead(files, background);
     }
 
     /**

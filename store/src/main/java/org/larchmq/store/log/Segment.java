@@ -16,6 +16,11 @@ final class Segment implements AutoCloseable {
     private static final int DIGITS = 20;
 
     private static final String SUFFIX = ".log";
+    /** The usual block of a file system. */
+    static final int BLOCK_BYTES = 4096;
+
+    private static final ByteBuffer ZERO_BLOCK =
+            ByteBuffer.allocateDirect(BLOCK_BYTES).asReadOnlyBuffer();
 
     private final DiskFile file;
     private final String path;
@@ -124,7 +129,7 @@ final class Segment implements AutoCloseable {
         return salt.orElseThrow();
     }
 
-    /** The physicalOffset below which the file has space that was written and synced. */
+    /** The physicalOffset below which the file has space that was written; see {@link SpaceAhead}. */
     long allocatedTo() {
         return allocatedTo;
     }
@@ -139,6 +144,18 @@ final class Segment implements AutoCloseable {
 
     void write(ByteBuffer source, long physicalOffset) {
         file.write(source, physicalOffset - baseOffset);
+    }
+
+    /**
+     * Writes entries at the end of the log. Before the operating system writes a part of a block that it has not cached, it reads
+     * that block from the disk. So a block that the entries only begin is written as zeros first (decision 46).
+     */
+    void append(ByteBuffer entries, long physicalOffset) {
+        long end = physicalOffset + entries.remaining();
+        long lastBlock = end - (end - baseOffset) % BLOCK_BYTES;
+        boolean beginsBlock = lastBlock >= physicalOffset && lastBlock < end;
+        if (beginsBlock && lastBlock + BLOCK_BYTES <= allocatedTo) write(ZERO_BLOCK.duplicate(), lastBlock);
+        write(entries, physicalOffset);
     }
 
     /**

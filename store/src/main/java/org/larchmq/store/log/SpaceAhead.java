@@ -14,7 +14,7 @@ import org.larchmq.store.io.StoreException;
 /**
  * Keeps written and synced space ahead of the append position, so that the owner never grows a file and a flush never
  * pays for metadata. Works in the background in slices, each synced; the owner prepares space itself only when it has
- * used up all of it. Also watches the free space of the disk. The owner calls everything but {@link #run}.
+ * used up all of it, or copies in bulk. Also watches the free space of the disk. The owner calls everything but {@link #run}.
  *
  * <p>A full disk is no failure here: nothing is lost, and the owner meets it when the space is used up. Every other
  * failure ends the log, on whatever thread it happens: the entries that are being flushed meanwhile are in the same
@@ -79,6 +79,22 @@ final class SpaceAhead {
         if (current.allocatedTo() >= offset) return;
         synchronized (this) {
             while (current.allocatedTo() < offset) extend(current);
+        }
+    }
+
+    /** Whether so many bytes in one write make the cost of growing a file small beside their own. */
+    boolean isBulk(int bytes) {
+        return bytes >= zeros.capacity() / 2;
+    }
+
+    /**
+     * As {@link #require}, for bulk that is written at once. The zeros only take the space, so that a full disk refuses them
+     * and not half of the entries. They are overwritten before a flush, as a rule, and never cost the disk a write.
+     */
+    void reserve(long offset) {
+        if (current.allocatedTo() >= offset) return;
+        synchronized (this) {
+            while (current.allocatedTo() < offset) extend(current, offset, false);
         }
     }
 
@@ -246,11 +262,15 @@ final class SpaceAhead {
     }
 
     private void extend(Segment segment) {
+        extend(segment, segment.endOffset(), true);
+    }
+
+    private void extend(Segment segment, long atMostTo, boolean syncs) {
         long from = segment.allocatedTo();
-        int bytes = (int) Math.min(zeros.capacity(), segment.endOffset() - from);
+        int bytes = (int) Math.min(zeros.capacity(), atMostTo - from);
         try {
             segment.write(zeros.clear().limit(bytes), from);
-            segment.forceAhead();
+            if (syncs) segment.forceAhead();
         } catch (StoreException e) {
             throw seen(e);
         }

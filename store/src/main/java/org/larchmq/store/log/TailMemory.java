@@ -53,7 +53,7 @@ final class TailMemory {
 
         private void write() {
             if (writtenBytes == usedBytes) return;
-            segment.write(writeView.limit(usedBytes).position(writtenBytes), baseOffset + writtenBytes);
+            segment.append(writeView.limit(usedBytes).position(writtenBytes), baseOffset + writtenBytes);
             writtenBytes = usedBytes;
         }
     }
