@@ -186,6 +186,20 @@ class DistributionIT {
     }
 
     @Test
+    void anArchiveForAClusterHasTheClassesOfItsMembers() throws Exception {
+        try (LarchProcess recording = larchmq(Map.of(), "share-classes", "--cluster")) {
+            assertThat(recording.awaitExit()).as(recording.errors()).isZero();
+        }
+        Map<String, String> traced = Map.of("LARCHMQ_JAVA_OPTS", "-Xlog:class+load:file=loaded.log");
+        try (LarchProcess broker =
+                larchmq(traced, "start", "--port", "0", "--data", "data", "--cluster", "shop", "--bootstrap")) {
+            broker.awaitReady();
+        }
+        assertThat(Files.readAllLines(directory.resolve("loaded.log")))
+                .anyMatch(line -> line.contains("cluster.member.Life source: shared objects file (top)"));
+    }
+
+    @Test
     void theQuickstartShowsWhatItPromisesAndLeavesNothingBehind() throws Exception {
         String said = quickstart();
         assertThat(said).contains("orders 1 to 8", "kill -9", "orders 9 to 20", "All 20 orders");

@@ -6,6 +6,7 @@ import org.larchmq.server.trial.ClassArchive;
 import org.larchmq.server.trial.TrialException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -20,12 +21,17 @@ final class ShareClassesCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    @Option(
+            names = "--cluster",
+            description = "Record a broker of a cluster, which also shortens the pause when it first takes over.")
+    private boolean forCluster;
+
     @Override
     public Integer call() throws InterruptedException {
         Path home = Distribution.home().orElseThrow(ShareClassesCommand::notInstalled);
         Path archive = Distribution.classArchive().orElseThrow(ShareClassesCommand::notInstalled);
         try {
-            ClassArchive.make(home, archive);
+            ClassArchive.make(home, archive, forCluster);
         } catch (TrialException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
         }

@@ -27,18 +27,17 @@ public final class ClassArchive {
      *
      * @param home    the distribution
      * @param archive the file that {@code bin/larchmq} looks for
+     * @param forCluster whether that broker joins a second one, takes over from it, and hands back when it stops
      * @throws TrialException when the broker does not do what it should, or the file cannot be written
      */
-    public static void make(Path home, Path archive) throws InterruptedException {
+    public static void make(Path home, Path archive, boolean forCluster) throws InterruptedException {
         delete(archive); // a JVM that uses an archive cannot record another one
         Path ofCommands = Path.of(archive + OF_COMMANDS);
         delete(ofCommands);
         try (Sandbox sandbox = new Sandbox(home, "classes")) {
             String options = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " -XX:ArchiveClassesAtExit=" + RECORDED;
-            ChildProcess recorded = sandbox.startBroker(Map.of(JAVA_OPTIONS, options));
-            String url = Sandbox.awaitReady(recorded);
-            sandbox.sample("SendOrders", url, ORDERS);
-            sandbox.sample("ReceiveOrders", url, ORDERS);
+            Map<String, String> recording = Map.of(JAVA_OPTIONS, options);
+            ChildProcess recorded = forCluster ? serveInCluster(sandbox, recording) : serveAlone(sandbox, recording);
             sandbox.command("overview", Map.of("JDK_JAVA_OPTIONS", "-XX:DumpLoadedClassList=" + CLASS_LIST));
             recorded.stop(Sandbox.PATIENCE_SECONDS);
             // Java 17 leaves picocli's old class files out of an archive that is recorded at an exit
@@ -56,6 +55,30 @@ public final class ClassArchive {
             keep(sandbox.directory().resolve(RECORDED), archive);
             keep(sandbox.directory().resolve(RECORDED + OF_COMMANDS), ofCommands);
         }
+    }
+
+    private static ChildProcess serveAlone(Sandbox sandbox, Map<String, String> recording) throws InterruptedException {
+        ChildProcess broker = sandbox.startBroker(recording);
+        passOrders(sandbox, Sandbox.awaitReady(broker));
+        return broker;
+    }
+
+    private static ChildProcess serveInCluster(Sandbox sandbox, Map<String, String> recording)
+            throws InterruptedException {
+        ClusterBroker first = ClusterBroker.bootstrap(sandbox, "first");
+        ClusterBroker recorded = ClusterBroker.join(sandbox, Sandbox.DATA, first, recording);
+        recorded.awaitReady();
+        for (ClusterBroker leader : List.of(recorded, first, recorded)) {
+            ClusterBroker.awaitInStep(List.of(first, recorded));
+            sandbox.command("cluster move --to " + leader.address(), Map.of());
+            passOrders(sandbox, "failover:(" + recorded.url() + ")");
+        }
+        return recorded.process();
+    }
+
+    private static void passOrders(Sandbox sandbox, String url) throws InterruptedException {
+        sandbox.sample("SendOrders", url, ORDERS);
+        sandbox.sample("ReceiveOrders", url, ORDERS);
     }
 
     private static void delete(Path archive) {

@@ -22,17 +22,19 @@ final class ClusterBroker {
 
     private final String name;
     private final Path data;
+    private final Map<String, String> environment;
     private ChildProcess process;
     private String url;
 
-    private ClusterBroker(Sandbox sandbox, String name) {
+    private ClusterBroker(Sandbox sandbox, String name, Map<String, String> environment) {
+        this.environment = environment;
         this.name = name;
         this.data = sandbox.directory().resolve(name);
     }
 
     /** Starts the first broker, and waits until it serves. */
     static ClusterBroker bootstrap(Sandbox sandbox, String name) throws InterruptedException {
-        ClusterBroker broker = new ClusterBroker(sandbox, name);
+        ClusterBroker broker = new ClusterBroker(sandbox, name, SMALL);
         broker.start(sandbox, "0", "0", "--bootstrap");
         broker.awaitReady();
         return broker;
@@ -40,7 +42,12 @@ final class ClusterBroker {
 
     /** Starts another one; {@link #awaitReady} has to follow. */
     static ClusterBroker join(Sandbox sandbox, String name, ClusterBroker seed) {
-        ClusterBroker broker = new ClusterBroker(sandbox, name);
+        return join(sandbox, name, seed, SMALL);
+    }
+
+    /** @param environment of its process */
+    static ClusterBroker join(Sandbox sandbox, String name, ClusterBroker seed, Map<String, String> environment) {
+        ClusterBroker broker = new ClusterBroker(sandbox, name, environment);
         broker.start(sandbox, "0", "0", "--seed", seed.address());
         return broker;
     }
@@ -49,7 +56,7 @@ final class ClusterBroker {
         List<String> options = new ArrayList<>(List.of("--cluster", "quickstart", "--port", port));
         options.addAll(List.of("--set", "cluster.port=" + clusterPort));
         options.addAll(List.of(how));
-        process = sandbox.startBroker(data, options, SMALL);
+        process = sandbox.startBroker(data, options, environment);
     }
 
     void awaitReady() throws InterruptedException {

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  */
 final class Sandbox implements AutoCloseable {
     static final int PATIENCE_SECONDS = 30;
+    /** The data directory of {@link #startBroker(Map)}. */
+    static final String DATA = "data";
+
     private static final String READY = "LarchMQ ready on ";
 
     private final Path home;
@@ -47,7 +50,7 @@ final class Sandbox implements AutoCloseable {
 
     /** Starts a broker on the data that earlier ones have left; {@link #awaitReady} waits for it. */
     ChildProcess startBroker(Map<String, String> environment) {
-        return startBroker(directory.resolve("data"), List.of("--port", "0"), environment);
+        return startBroker(directory.resolve(DATA), List.of("--port", "0"), environment);
     }
 
     /** Starts a broker on a directory, with options of the command line. */
@@ -68,10 +71,12 @@ final class Sandbox implements AutoCloseable {
         return broker.awaitLine(READY, PATIENCE_SECONDS);
     }
 
-    /** Runs a command to its end, against the broker of {@link #startBroker(Map)}. */
-    void command(String name, Map<String, String> environment) throws InterruptedException {
-        child("larchmq " + name, List.of(home.resolve("bin/larchmq").toString(), name, "--data", "data"), environment)
-                .awaitSuccess(PATIENCE_SECONDS);
+    /** Runs a command to its end, against the broker on {@link #DATA}. */
+    void command(String words, Map<String, String> environment) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of(words.split(" ")));
+        command.add(0, home.resolve("bin/larchmq").toString());
+        command.addAll(List.of("--data", DATA));
+        child("larchmq " + words, command, environment).awaitSuccess(PATIENCE_SECONDS);
     }
 
     /** Runs a sample program to its end; returns the lines that it printed. */
