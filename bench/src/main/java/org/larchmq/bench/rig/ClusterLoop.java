@@ -3,10 +3,12 @@ package org.larchmq.bench.rig;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.larchmq.bench.rig.ClusterFault.Harm;
+import org.larchmq.bench.support.DurationConverter;
 import org.larchmq.checker.Checker;
 import org.larchmq.checker.HistoryReader;
 import org.larchmq.checker.HistoryWriter;
@@ -66,6 +68,13 @@ final class ClusterLoop extends Rig {
     @Option(names = "--up-max", defaultValue = "4000", description = "longest time between faults in ms")
     private int upMaxMillis;
 
+    @Option(
+            names = "--warm-up",
+            defaultValue = "0s",
+            converter = DurationConverter.class,
+            description = "load before the first fault; without it that fault meets brokers that are still starting")
+    private Duration warmUp;
+
     @Mixin
     private final Goals goals = new Goals();
 
@@ -114,6 +123,7 @@ final class ClusterLoop extends Rig {
         changes = new ClusterChanges(this, cluster, history, random, elections);
         strikes = new ClusterStrikes(this, cluster, network, disks, changes, load, pauses);
         trials = new ReplicaTrials(this, cluster, changes, kept);
+        Thread.sleep(warmUp.toMillis());
         for (int episode = 1; episode <= episodes; episode++) {
             progress(episode - 1, episodes);
             ClusterFault fault = faults.get((episode - 1) % faults.size());
