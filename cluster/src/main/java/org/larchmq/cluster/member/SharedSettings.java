@@ -31,14 +31,20 @@ record SharedSettings(Map<String, String> values) {
     private static final int LONGEST_VALUE = 256;
 
     private static final String FLUSH = "store.flush", REPLICAS = "cluster.replicas", CHECKSUM = "checksum-";
+    private static final String ANONYMOUS = "security.anonymous";
 
     static SharedSettings of(ClusterSettings cluster, BrokerSettings broker) {
+        return of(cluster, broker, broker.authenticator().letsAnyoneIn());
+    }
+
+    /** @param anonymous the only one of them that changes while a broker runs */
+    static SharedSettings of(ClusterSettings cluster, BrokerSettings broker, boolean anonymous) {
         Map<String, String> values = new LinkedHashMap<>();
         long segmentBytes = broker.store().segmentSizeBytes();
         values.put(REPLICAS, "" + cluster.replicas());
         values.put("store.segmentSize", segmentBytes == 0 ? "auto" : "" + segmentBytes);
         values.put(FLUSH, broker.store().flush().name().toLowerCase(Locale.ROOT));
-        values.put("security.anonymous", "" + broker.authenticator().letsAnyoneIn());
+        values.put(ANONYMOUS, "" + anonymous);
         BrokerSettings.Limits limits = broker.limits();
         values.put("limits.maxMessage", "" + limits.maxMessageBytes());
         values.put("limits.maxTransaction", "" + limits.maxTransactionBytes());
@@ -105,6 +111,11 @@ record SharedSettings(Map<String, String> values) {
     int replicasOr(ClusterSettings own) {
         String value = values.getOrDefault(REPLICAS, "");
         return value.matches("[1-7]") ? Integer.parseInt(value) : own.replicas();
+    }
+
+    /** Whether the named setting keeps anonymous clients out. */
+    boolean demandsLoginBy(String name) {
+        return name.equals(ANONYMOUS) && "false".equals(values.get(name));
     }
 
     /** Whether the broker confirms entries before it has flushed them. */

@@ -42,9 +42,16 @@ record Succession(Life life, Card self, Links links, Health health) {
                 || best().filter(voter -> rankOf(voter) == Rank.FIT).isPresent();
     }
 
-    /** Returns the names of the settings in which a broker differs from the log. */
+    /**
+     * Returns the names of the settings in which a broker differs from the log. Keeping anonymous clients out does not count:
+     * giving way for that would let them in again.
+     */
     List<String> differences(Card broker) {
-        return life.replicas().settings().differences(SharedSettings.of(broker));
+        if (broker.settings().equals(life.replicas().settingsText())) return List.of();
+        SharedSettings its = SharedSettings.of(broker);
+        return life.replicas().settings().differences(its).stream()
+                .filter(name -> !its.demandsLoginBy(name))
+                .toList();
     }
 
     private Rank rankOf(ReplicaId other) {

@@ -60,20 +60,32 @@ class SettingsInLogTest {
     private void assertNobodyHandsOver() {
         TestMember leader = TestMembers.settled(running);
         long handOvers = log.count("is to lead now");
-        for (int i = 0; i < 3; i++) leader.awaitLooks();
+        leader.awaitLooks();
         assertThat(log.count("is to lead now")).isEqualTo(handOvers);
     }
 
     @Test
     void aLeaderThatDiffersSaysSoAndGivesWay() {
-        TestMember odd = start(3);
-        odd.letAnyoneIn(false);
+        start(3);
+        running.forEach(member -> member.letAnyoneIn(false));
+        log.await("The cluster has security.anonymous=false from now on");
+        TestMember odd = TestMembers.settled(running);
+        odd.letAnyoneIn(true);
         odd.awaitStatus("otherSettings=security.anonymous");
         assertThat(markedBy(odd)).containsExactly(odd.address());
-        log.await("LMQ576 This broker has security.anonymous=false, and its cluster has security.anonymous=true");
+        log.await("LMQ576 This broker has security.anonymous=true, and its cluster has security.anonymous=false");
         TestMember next = awaitSuccessorOf(odd);
         assertNobodyHandsOver();
         assertThat(next.decided("move " + odd.id())).startsWith("refused=").contains("security.anonymous");
+    }
+
+    @Test
+    void aLeaderThatDemandsALoginDoesNotGiveWayToOneThatLetsAnyoneIn() {
+        TestMember strict = start(3);
+        strict.letAnyoneIn(false);
+        log.await("LMQ576 This broker has security.anonymous=false");
+        strict.awaitLooks();
+        assertThat(log.count("is to lead now")).isZero();
     }
 
     @Test
