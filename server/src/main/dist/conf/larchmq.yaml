@@ -222,6 +222,10 @@ cluster:
   ## anew.
   # keepForReplicas: 8
 
+  ## Bytes per second that a leader sends a replica that is far behind, beyond what clients add to the
+  ## log. There is no limit with 0, or while clients wait for that replica.
+  # catchUpRate: 128MiB
+
 destinations:
   ## Whether a queue or topic that a client names for the first time is created; otherwise the client
   ## gets an InvalidDestinationException.

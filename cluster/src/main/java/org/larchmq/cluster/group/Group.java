@@ -10,6 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jgroups.JChannel;
+import org.jgroups.View;
+import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
 import org.larchmq.cluster.link.Addresses;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
 public final class Group implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
-    private static final long LOOK_SECONDS = 2, LATER_SECONDS = 4, GOODBYE_MILLIS = 500;
+    private static final long LOOK_SECONDS = 2, LATER_SECONDS = 4, GOODBYE_MILLIS = 500, LOOKS_TO_SETTLE = 5;
 
     private final String clusterName;
     private final Protocols protocols;
@@ -31,6 +33,8 @@ public final class Group implements AutoCloseable {
     private volatile List<String> expected = List.of();
     private volatile int port;
     private JChannel channel; // on the own thread; null until it is connected
+    private View lastView;
+    private long calmLooks;
     private boolean hasComplained;
 
     /**
@@ -73,8 +77,12 @@ public final class Group implements AutoCloseable {
     private void look() {
         try {
             if (channel == null) connect();
+            MERGE3 merge = channel.getProtocolStack().findProtocol(MERGE3.class);
+            merge.checkInconsistencies(); // sends nothing unless another view was heard of
+            if (isSettled()) return;
             seed(channel);
             channel.send(Sightings.greeting(address)); // repeated, since a merge of views loses messages
+            merge.sendInfo();
         } catch (Exception | LinkageError e) { // the top of the thread, whose executor would drop the task in silence
             LOG.debug("JGroups has failed", e);
             if (hasComplained) return;
@@ -84,6 +92,15 @@ public final class Group implements AutoCloseable {
                             + " cluster.groupPort and cluster.discovery",
                     protocols.settings().withoutUrl(e.toString()));
         }
+    }
+
+    /** Whether the view has been the same for some looks, with all brokers that the links have found and at least one. */
+    private boolean isSettled() {
+        View view = channel.getView();
+        boolean isComplete = view.size() > Math.max(1, expected.size());
+        calmLooks = isComplete && view.equals(lastView) ? calmLooks + 1 : 0;
+        lastView = view;
+        return calmLooks >= LOOKS_TO_SETTLE;
     }
 
     private void connect() throws Exception {

@@ -21,7 +21,8 @@ import org.larchmq.cluster.link.MutualTls;
 
 /**
  * Builds the protocol stack. The transport reports closed connections itself, in place of FD_SOCK2, whose own port has no TLS.
- * Messages are few and small, so there is no fragmentation.
+ * Messages are few and small, so there is no fragmentation. The timers are slow: the quorum notices a silent leader by itself,
+ * and {@link Group} hastens a merge while one is likely.
  *
  * @param tls null for none
  */
@@ -31,11 +32,11 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
         return List.of(
                 transport(),
                 discovery(),
-                new MERGE3().setMinInterval(1_000).setMaxInterval(3_000),
-                new FD_ALL3().setTimeout(3_000).setInterval(750),
+                new MERGE3().setMinInterval(10_000).setMaxInterval(30_000),
+                new FD_ALL3().setTimeout(30_000).setInterval(10_000),
                 new VERIFY_SUSPECT2().setTimeout(500),
-                new NAKACK4().capacity(256).useMcastXmit(false),
-                new UNICAST4().capacity(256),
+                new NAKACK4().capacity(256).useMcastXmit(false).setXmitInterval(5_000),
+                new UNICAST4().capacity(256).setXmitInterval(5_000),
                 new GMS().printLocalAddress(false).setJoinTimeout(1_000).setMaxJoinAttempts(3));
     }
 

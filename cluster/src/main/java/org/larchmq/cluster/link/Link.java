@@ -26,7 +26,9 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     static final int MAGIC = 0x4C4D514C; // "LMQL"
     static final int VERSION = 6;
     private static final int FRAME_HEAD_BYTES = Integer.BYTES + 1;
-    private static final long SILENCE_MILLIS = 3_000, ALIVE_MILLIS = 500, STRANGER_SECONDS = 30;
+    private static final long SILENCE_MILLIS = 3_000, STRANGER_SECONDS = 30;
+    /** A little longer than the second between two {@link Vitals}, which show life as well. */
+    private static final long ALIVE_MILLIS = 1_200;
 
     /** More than the largest frame: a peer that leaves so much unread is given up. */
     private static final long MOST_UNREAD_BYTES = 80 << 20;

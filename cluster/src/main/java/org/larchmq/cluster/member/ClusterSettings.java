@@ -13,6 +13,7 @@ import org.larchmq.cluster.link.Addresses;
  * @param port            where the other brokers connect; 0 for any free one
  * @param replicas        how many brokers confirm what is committed, when so many are there: 1, 3 or 5
  * @param keepForReplicas segments of the log that are kept for a replica that is behind
+ * @param catchUpRateBytes per second by which such a replica may gain on this broker while it leads; 0 for no limit
  * @param reach           names of this broker and of the others
  * @param group           how JGroups finds and watches the others
  */
@@ -23,9 +24,12 @@ public record ClusterSettings(
         int port,
         int replicas,
         int keepForReplicas,
+        long catchUpRateBytes,
         Reach reach,
         GroupSettings group) {
     public static final int DEFAULT_REPLICAS = 3, DEFAULT_KEPT_SEGMENTS = 8;
+    public static final long DEFAULT_CATCH_UP_RATE_BYTES = 128 << 20;
+    private static final long LEAST_CATCH_UP_RATE_BYTES = 8 << 20;
     private static final int MOST_KEPT_SEGMENTS = 10_000, LONGEST_NAME = 100, LAST_PORT = 65_535;
 
     public ClusterSettings {
@@ -57,11 +61,24 @@ public record ClusterSettings(
             throw new IllegalArgumentException(
                     "cluster.keepForReplicas must be from 1 to " + MOST_KEPT_SEGMENTS + ", is " + keepForReplicas);
         }
+        if (catchUpRateBytes != 0 && catchUpRateBytes < LEAST_CATCH_UP_RATE_BYTES) {
+            throw new IllegalArgumentException(
+                    "cluster.catchUpRate must be at least 8MiB, or 0 for no limit, is " + catchUpRateBytes + " bytes");
+        }
     }
 
     /** Makes the settings of a broker that is reached where it listens, and finds the others by seeds. */
     public ClusterSettings(
             String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
-        this(name, bootstrap, seeds, port, replicas, keepForReplicas, Reach.DEFAULT, GroupSettings.DEFAULT);
+        this(
+                name,
+                bootstrap,
+                seeds,
+                port,
+                replicas,
+                keepForReplicas,
+                DEFAULT_CATCH_UP_RATE_BYTES,
+                Reach.DEFAULT,
+                GroupSettings.DEFAULT);
     }
 }

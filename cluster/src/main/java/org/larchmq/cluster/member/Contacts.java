@@ -32,6 +32,7 @@ final class Contacts {
     private final BrokerSettings settings;
     private final Links links;
     private final Map<String, Integer> looksOutOfView = new HashMap<>();
+    private final Map<Boolean, String> sharedByAnonymous = new HashMap<>();
     private volatile Group group; // null before listen
     private String address;
 
@@ -67,9 +68,11 @@ final class Contacts {
         return new Card(0, replica, cluster.name(), address, plain, encrypted, release, sharedSettings());
     }
 
-    /** Returns the settings for this broker's card as they are now: a reload may change one. */
+    /** Returns the settings for this broker's card as they are now: a reload may change security.anonymous. */
     String sharedSettings() {
-        return SharedSettings.of(cluster, settings).text();
+        return sharedByAnonymous.computeIfAbsent(
+                settings.authenticator().letsAnyoneIn(),
+                anonymous -> SharedSettings.of(cluster, settings, anonymous).text());
     }
 
     private String advertised() throws IOException {
@@ -118,7 +121,17 @@ final class Contacts {
         return group.port();
     }
 
-    /** Connects to the brokers that are not connected. Called five times a second. @param voters their addresses */
+    /** Whether all replicas are connected and in the view, one leads, and this one has no reason to give way. */
+    boolean isCalm(Life life, Card self, Health health) {
+        if (life == null || life.isOver() || life.leader() == null || !looksOutOfView.isEmpty()) return false;
+        if (health.isDrained() || life.damage().hasFailedRead()) return false;
+        List<ReplicaId> voters = life.quorum().voters().ids();
+        for (ReplicaId voter : voters) if (!voter.equals(self.replica()) && links.card(voter) == null) return false;
+        return voters.size() == cluster.replicas()
+                && self.settings().equals(life.replicas().settingsText());
+    }
+
+    /** Connects to the brokers that are not connected. Called at each of the {@link Looks}. @param voters their addresses */
     void look(List<String> voters, Health health) {
         Set<String> inView = group.members();
         Stream.of(cluster.seeds(), voters, inView)

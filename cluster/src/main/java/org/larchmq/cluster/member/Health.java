@@ -101,6 +101,10 @@ final class Health {
         drained = isWanted;
     }
 
+    boolean isDrained() {
+        return drained;
+    }
+
     // ---- what follows
 
     /** What a broker has said last; null for nothing yet. */

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Member implements Exchange, Life.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
-    static final long LOOK_MILLIS = 200, LOOKS_PER_WORD = 5;
 
     private final ClusterSettings cluster;
     private final BrokerSettings settings;
@@ -44,6 +43,7 @@ public final class Member implements Exchange, Life.Listener {
     private final Health health;
     private final Voting voting;
     private final Operator operator;
+    private final Looks looks;
     private final long originNanos;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
 
@@ -56,7 +56,6 @@ public final class Member implements Exchange, Life.Listener {
     private int toldEpoch = -1;
     private ReplicaId toldLeader;
     private ShardRuntime toldShard;
-    private int looks;
     private boolean leaves;
     private boolean closed;
 
@@ -66,13 +65,14 @@ public final class Member implements Exchange, Life.Listener {
         this.place = place;
         this.front = front;
         this.links = new Links(loop, this, front::ended);
-        this.inbox = new Inbox(links);
+        this.inbox = new Inbox(links, place.loop(), new CatchUpPace(cluster.catchUpRateBytes()));
         this.directory = new Directory(place, settings);
         this.joining = new Joining(cluster);
         this.contacts = new Contacts(cluster, settings, links);
         this.health = new Health(place, contacts::groupPort);
         this.voting = new Voting(cluster, links);
         this.operator = new Operator(cluster, health, voting, links, this::handOver);
+        this.looks = new Looks(place.loop(), this::sayHowItIs, this::look, () -> contacts.isCalm(life, self, health));
         this.originNanos = place.clock().nanoTime();
     }
 
@@ -110,7 +110,7 @@ public final class Member implements Exchange, Life.Listener {
             place.loop().execute(() -> {
                 if (found != null) belongTo(found);
                 contacts.open(address -> place.loop().execute(() -> inbox.suspected(address, life)));
-                look();
+                looks.run();
             });
         });
         return joined;
@@ -190,17 +190,13 @@ public final class Member implements Exchange, Life.Listener {
     // ---- now and then
 
     private void look() {
-        if (closed) return;
-        place.loop().executeLater(this::look, LOOK_MILLIS);
         contacts.look(life == null ? List.of() : roster.addresses(life.quorum().voters()), health);
-        if (looks % LOOKS_PER_WORD == 0) sayIfSettingsChanged();
-        if (looks++ % LOOKS_PER_WORD == 0) sayHowItIs();
         if (membership == null) joining.sayIfLate();
         if (life == null || life.isOver()) return;
         Standing.members(self, links).forEach(roster::met); // the log may name older addresses
         reports.look(life.leader() == null, () -> standing().missing());
         if (life.replicas().isRemoved(self.replica())) removed(Joining.removed(cluster.name(), self.address()));
-        reports.settings(self, life.replicas().settings());
+        reports.settings(self, life.replicas().settingsText());
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
         voting.update(life, self);
@@ -217,6 +213,7 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     private void sayHowItIs() {
+        sayIfSettingsChanged();
         links.tell(health.own(life));
     }
 
@@ -278,7 +275,7 @@ public final class Member implements Exchange, Life.Listener {
 
     @Override
     public void met(Card other) {
-        sayHowItIs();
+        links.tell(health.own(life));
         if (membership == null) return; // it joins when the clocks are known to agree
         if (roster.address(other.replica()).isEmpty()) LOG.info("Connected to the broker at {}", other.address());
         reports.differences(self, other);
@@ -304,6 +301,7 @@ public final class Member implements Exchange, Life.Listener {
     @Override
     public void lost(Card other) {
         health.lost(other);
+        inbox.lost(other.replica());
         if (closed || membership == null) return;
         LOG.warn("LMQ513 The connection to the broker at {} has ended", other.address());
         if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
@@ -382,6 +380,7 @@ public final class Member implements Exchange, Life.Listener {
         CompletableFuture<Void> done = new CompletableFuture<>();
         place.loop().execute(() -> {
             closed = true;
+            looks.stop();
             links.close();
             try {
                 if (life != null) life.end();

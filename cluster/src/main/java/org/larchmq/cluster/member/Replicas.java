@@ -68,6 +68,15 @@ final class Replicas {
         life.writtenBeside();
     }
 
+    /** Whether this replica leads, and has a majority in step without another one. */
+    boolean commitsWithout(ReplicaId other) {
+        VoterSet voters = life.quorum().voters();
+        long inStep = voters.ids().stream()
+                .filter(voter -> !voter.equals(other) && life.quorum().isInStep(voter, life.now()))
+                .count();
+        return inStep >= voters.majority();
+    }
+
     /** Whether the last change could still be taken back. */
     boolean isChanging() {
         return log.isChanging(life.quorum());

@@ -51,8 +51,9 @@ final class Reports {
     }
 
     /** Says what this broker has set otherwise than the log: once, and again when that changes. */
-    void settings(Card self, SharedSettings ofCluster) {
-        if (ofCluster.values().isEmpty()) return;
+    void settings(Card self, String inLog) {
+        if (inLog.isEmpty() || inLog.equals(self.settings()) && saidOwnDifferences.isEmpty()) return;
+        SharedSettings ofCluster = SharedSettings.parse(inLog);
         SharedSettings own = SharedSettings.of(self);
         List<String> names = own.differences(ofCluster);
         String differences = own.shown(names);
@@ -63,8 +64,8 @@ final class Reports {
             return;
         }
         LOG.warn(
-                "LMQ576 This broker has {}, and its cluster has {}. It leads only while no broker with the cluster's values can,"
-                        + " and then decides by its own. Remedy: start it with {}; or, to change the cluster's values, give the"
+                "LMQ576 This broker has {}, and its cluster has {}. Clients get this broker's values whenever it"
+                        + " leads. Remedy: start it with {}; or, to change the cluster's values, give the"
                         + " new ones to all brokers",
                 differences,
                 ofCluster.shown(names),

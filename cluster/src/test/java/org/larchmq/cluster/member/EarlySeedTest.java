@@ -55,7 +55,7 @@ class EarlySeedTest {
             seed.awaitStatus("broker=" + unlike.address());
             founds.complete(null);
             seed.awaitStatus("joined=true");
-            for (int i = 0; i < 3; i++) seed.awaitLooks();
+            seed.awaitLooks();
             assertThat(unlike.hasJoinedOrFailed()).isFalse();
             seedOpens.complete(null);
 

@@ -32,7 +32,7 @@ class FullSuccessorTest {
         drained.awaitStatus("\tfreeBytes=0");
 
         drained.decided("drain");
-        for (int i = 0; i < 4; i++) drained.awaitLooks();
+        for (int i = 0; i < 2; i++) drained.awaitLooks();
         assertThat(log.count("is to lead now")).isZero();
 
         freeBytes.set(DISK_BYTES);

@@ -140,6 +140,7 @@ final class TestMember implements Front, AutoCloseable {
                 options.port(),
                 options.replicas(),
                 4,
+                ClusterSettings.DEFAULT_CATCH_UP_RATE_BYTES,
                 extras.reach(),
                 extras.group());
         Workplace place = new Workplace(
@@ -209,7 +210,7 @@ final class TestMember implements Front, AutoCloseable {
 
         @Override
         public void executeLater(Runnable task, long delayMillis) {
-            if (delayMillis == Member.LOOK_MILLIS) looks.incrementAndGet();
+            if (delayMillis == Looks.LOOK_MILLIS) looks.incrementAndGet();
             var timer = loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
             timers.keySet().removeIf(Future::isDone);
             if (delayMillis <= TimeUnit.SECONDS.toMillis(HURRIED_SECONDS)) timers.put(timer, task);
@@ -321,7 +322,7 @@ final class TestMember implements Front, AutoCloseable {
     /** Waits until the member has done what it does now and then. */
     void awaitLooks() {
         long before = looks.get();
-        await("it has looked", () -> looks.get() >= before + 2);
+        await("it has looked", () -> looks.get() >= before + Looks.LOOKS_PER_SECOND + 1);
     }
 
     void awaitStatus(String part) {

@@ -193,6 +193,7 @@ public final class Configuration {
                     portAfterPlain(SettingKeys.CLUSTER_PORT, 2),
                     wholeNumber(SettingKeys.CLUSTER_REPLICAS),
                     wholeNumber(SettingKeys.KEEP_FOR_REPLICAS),
+                    number(SettingKeys.CATCH_UP_RATE),
                     new Reach(
                             textOrEmpty(SettingKeys.ADVERTISE),
                             textOrEmpty(SettingKeys.ADVERTISE_TO_CLIENTS),

@@ -316,6 +316,12 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             ClusterSettings.DEFAULT_KEPT_SEGMENTS,
             "Files of the commit log that are kept for a replica that is behind; one that lacks more begins anew.");
+    static final SettingKey CATCH_UP_RATE = key(
+            "cluster.catchUpRate",
+            SIZE,
+            ClusterSettings.DEFAULT_CATCH_UP_RATE_BYTES,
+            "Bytes per second that a leader sends a replica that is far behind, beyond what clients add to the log."
+                    + " There is no limit with 0, or while clients wait for that replica.");
 
     static final SettingKey CREATE_ON_FIRST_USE = key(
             "destinations.createOnFirstUse",

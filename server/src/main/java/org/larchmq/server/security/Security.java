@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class Security implements Authenticator, Access, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final int REFRESH_MILLIS = 250;
+    /** In a cluster a change of the file only earns a warning. */
+    private static final int WARN_MILLIS = 5_000;
+
     private static final int CLOSE_SECONDS = 10;
 
     private final LocalSecret localSecret;
@@ -54,7 +57,8 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         decoyKey = isInCluster ? null : new DecoyKey(settings.usersFile());
         storeDecoyKey();
         audit = new AuditFile(settings.auditFile(), settings.auditBytes(), System::currentTimeMillis, this::isOperator);
-        watch.scheduleWithFixedDelay(this::refresh, REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        int everyMillis = isInCluster ? WARN_MILLIS : REFRESH_MILLIS;
+        watch.scheduleWithFixedDelay(this::refresh, everyMillis, everyMillis, TimeUnit.MILLISECONDS);
     }
 
     private boolean isOperator(String user) {

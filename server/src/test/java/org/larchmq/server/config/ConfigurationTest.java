@@ -107,6 +107,7 @@ class ConfigurationTest {
         texts.put("cluster.discoveryPasswordFile", "/g");
         texts.put("cluster.replicas", "5");
         texts.put("cluster.keepForReplicas", "62");
+        texts.put("cluster.catchUpRate", "64MiB");
         texts.put("destinations.createOnFirstUse", "false");
         texts.put("security.anonymous", "false");
         texts.put("security.usersFile", "other.yaml");
@@ -160,6 +161,7 @@ class ConfigurationTest {
                         61,
                         5,
                         62,
+                        64 << 20,
                         new Reach("c:3", "d", List.of("a", "*.b")),
                         new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g")))));
         assertThat(settings.destinations().createOnFirstUse()).isFalse();

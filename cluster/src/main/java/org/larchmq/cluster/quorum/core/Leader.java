@@ -303,13 +303,14 @@ final class Leader extends Role {
     private int pressureOfOthers(long now) {
         VoterSet voters = self.log.voters();
         int needed = voters.majority() - (voters.contains(self.id()) ? 1 : 0);
-        int[] heard = voters.without(self.id()).ids().stream()
-                .map(followers::get)
-                .filter(each -> each == null ? now - electedAt < self.timing.leaseNanos() / 2 : !isSilent(each, now))
-                .mapToInt(each -> each == null ? 0 : each.pressure())
-                .sorted()
-                .toArray();
-        return needed == 0 || heard.length < needed ? 0 : heard[needed - 1];
+        List<Integer> heard = new ArrayList<>();
+        for (ReplicaId voter : voters.ids()) {
+            Progress each = followers.get(voter);
+            boolean counts = each == null ? now - electedAt < self.timing.leaseNanos() / 2 : !isSilent(each, now);
+            if (counts && !voter.equals(self.id())) heard.add(each == null ? 0 : each.pressure());
+        }
+        heard.sort(null);
+        return needed == 0 || heard.size() < needed ? 0 : heard.get(needed - 1);
     }
 
     private ReplicaId mostAdvanced() {

@@ -1,0 +1,48 @@
+package org.larchmq.cluster.member;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.larchmq.cluster.quorum.ReplicaId;
+
+/**
+ * Limits how fast a replica that is far behind gains on its leader, so that it leaves disk and network to clients. What clients
+ * add to the log meanwhile is not counted: the limit never keeps a replica from catching up. On the shard's loop.
+ */
+final class CatchUpPace {
+    /** A replica this near gets its entries from the leader's memory, as a rule. */
+    static final long NEAR_BYTES = 16 << 20;
+    /** Well below the time after which a follower repeats its request. */
+    static final long LONGEST_DELAY_NANOS = 200_000_000;
+    /** The time that a replica may make up for after it was slower than the limit. */
+    private static final long CREDIT_NANOS = 100_000_000;
+
+    private final long bytesPerSecond;
+    private final Map<ReplicaId, Request> lastRequests = new HashMap<>();
+
+    private record Request(long behindBytes, long dueNanos) {}
+
+    /** @param bytesPerSecond for each replica; 0 for no limit */
+    CatchUpPace(long bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Notes a request for entries, and returns how long it is to wait. */
+    long delayMillis(ReplicaId replica, long behindBytes, long nowNanos) {
+        Request last = lastRequests.remove(replica);
+        if (bytesPerSecond == 0 || behindBytes <= NEAR_BYTES) return 0;
+        double delayNanos = 0;
+        if (last != null) {
+            double costNanos = 1e9 * (last.behindBytes - behindBytes) / bytesPerSecond;
+            delayNanos = last.dueNanos - nowNanos + costNanos;
+        }
+        long boundedNanos = (long) Math.max(-CREDIT_NANOS, Math.min(LONGEST_DELAY_NANOS, delayNanos));
+        lastRequests.put(replica, new Request(behindBytes, nowNanos + boundedNanos));
+        return TimeUnit.NANOSECONDS.toMillis(Math.max(0, boundedNanos));
+    }
+
+    /** Forgets a replica that is not connected any more. */
+    void forget(ReplicaId replica) {
+        lastRequests.remove(replica);
+    }
+}
