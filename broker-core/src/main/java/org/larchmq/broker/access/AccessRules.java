@@ -128,6 +128,13 @@ public final class AccessRules {
         return patterns;
     }
 
+    /** Whether a caller has any permission on any pattern. */
+    public boolean allowsAnything(Caller caller) {
+        if (caller.user().equals(Caller.OWNER)) return true;
+        for (Role role : rolesOf(caller)) if (!role.grants().isEmpty()) return true;
+        return false;
+    }
+
     private record Match(Role role, Grant grant) {}
 
     private Match match(Caller caller, Permission permission, DestinationKind kind, String name) {

@@ -69,6 +69,10 @@ public final class SessionGuard {
         return access.rules().allows(client.caller(), permission, kind, name);
     }
 
+    public boolean allowsAnything() {
+        return access.rules().allowsAnything(client.caller());
+    }
+
     /** @throws ProtocolException AUTHORIZATION when the user lacks the permission */
     public void require(Permission permission, DestinationKind kind, String name) {
         try {

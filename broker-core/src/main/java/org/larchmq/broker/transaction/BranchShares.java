@@ -13,27 +13,35 @@ import org.larchmq.message.BranchId;
 final class BranchShares {
     private static final int OF_USER = Branches.LIMIT / 2;
     private static final int OF_CONNECTION = Branches.LIMIT / 10;
+    /** For all such users together. They get some, since an application server starts a branch before it uses a destination. */
+    private static final int WITHOUT_PERMISSIONS = Branches.LIMIT / 10;
 
     private final PreparedBranches prepared;
     private final Map<BranchId, Holder> holders = new HashMap<>();
     private final Map<String, Integer> byUser = new HashMap<>();
+    private int begunWithoutPermissions;
 
     /** The branches that one connection has begun. They may outlive it. */
     static final class Share {
         private int branches;
     }
 
-    private record Holder(String user, Share connection) {}
+    private record Holder(String user, Share connection, boolean hadPermissions) {}
 
     /** @param prepared as recovery found them */
     BranchShares(PreparedBranches prepared) {
         this.prepared = prepared;
         Share ofEarlierConnections = new Share();
-        for (PreparedBranch branch : prepared.all()) begun(branch.id(), branch.user(), ofEarlierConnections);
+        for (PreparedBranch branch : prepared.all()) begun(branch.id(), branch.user(), ofEarlierConnections, true);
     }
 
     /** Says why a connection may not begin another branch; null when it may. */
-    String over(String user, Share connection) {
+    String over(String user, Share connection, boolean hasPermissions) {
+        if (!hasPermissions && begunWithoutPermissions >= WITHOUT_PERMISSIONS) {
+            return "this user has no permissions, and such users have " + WITHOUT_PERMISSIONS
+                    + " branches of distributed transactions, which is their share; ask an administrator for"
+                    + " 'larchmq permission grant'";
+        }
         if (connection.branches >= OF_CONNECTION) return refusal("this connection has " + OF_CONNECTION, "its share");
         if (byUser.getOrDefault(user, 0) >= OF_USER) return refusal("this user has " + OF_USER, "the share of a user");
         return holders.size() >= Branches.LIMIT ? refusal("there are " + Branches.LIMIT, "the limit") : null;
@@ -44,8 +52,9 @@ final class BranchShares {
                 + "; let the transaction manager recover, or decide them with 'larchmq transactions'";
     }
 
-    void begun(BranchId id, String user, Share connection) {
-        holders.put(id, new Holder(user, connection));
+    void begun(BranchId id, String user, Share connection, boolean hasPermissions) {
+        holders.put(id, new Holder(user, connection, hasPermissions));
+        if (!hasPermissions) begunWithoutPermissions++;
         byUser.merge(user, 1, Integer::sum);
         connection.branches++;
     }
@@ -56,5 +65,6 @@ final class BranchShares {
         if (holder == null) return;
         byUser.computeIfPresent(holder.user, (user, count) -> count == 1 ? null : count - 1);
         holder.connection.branches--;
+        if (!holder.hadPermissions) begunWithoutPermissions--;
     }
 }

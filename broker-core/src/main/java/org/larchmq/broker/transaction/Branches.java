@@ -99,12 +99,13 @@ public final class Branches {
             refuse(client, requestId, ErrorCode.XA_DUPLICATE, "there is a branch " + id + " already");
             return null;
         }
-        String over = shares.over(client.user(), session.branchShare);
+        boolean hasPermissions = session.hasPermissions();
+        String over = shares.over(client.user(), session.branchShare, hasPermissions);
         if (over != null) {
             refuse(client, requestId, ErrorCode.LIMIT_REACHED, over);
             return null;
         }
-        shares.begun(id, client.user(), session.branchShare);
+        shares.begun(id, client.user(), session.branchShare, hasPermissions);
         return open.begin(id, client.user(), timeoutMillis);
     }
 

@@ -76,6 +76,10 @@ public final class SessionTransactions {
         return client;
     }
 
+    boolean hasPermissions() {
+        return destinations.guard().allowsAnything();
+    }
+
     /** Those that have staged something, and branches that the session works for. */
     public Collection<OpenTransaction> open() {
         return Collections.unmodifiableCollection(open.values());
