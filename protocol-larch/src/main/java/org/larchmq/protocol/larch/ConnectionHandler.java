@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.message.ByteReader;
@@ -45,6 +46,7 @@ final class ConnectionHandler extends LastHandler {
     private volatile Stage stage = Stage.EXPECTS_HELLO;
     private ScheduledFuture<?> handshakeTimeout;
     private Consumer<String> challenger;
+    private volatile Caller caller; // null before the login
     private ClientIdentity identity;
     private long connectionId;
     private boolean counted;
@@ -216,12 +218,19 @@ final class ConnectionHandler extends LastHandler {
     }
 
     /** Who the client is. Returns the connection that it had before; null for none. */
-    ConnectionHandler identify(ClientIdentity client, long reconnectsAs) {
+    ConnectionHandler identify(Caller who, ClientIdentity client, long reconnectsAs) {
         handshakeTimeout.cancel(false); // the rest is the broker's affair
         TlsGate.loggedIn(context.pipeline());
+        caller = who;
         identity = client;
         connectionId = reconnectsAs;
         return endpoint.takeConnectionId(reconnectsAs, this);
+    }
+
+    /** Whether the client has logged in, and has any permission now. Any thread. */
+    boolean hasPermissions() {
+        return caller != null
+                && endpoint.logins().authenticator().access().rules().allowsAnything(caller);
     }
 
     ClientIdClaim clientId() {

@@ -88,13 +88,18 @@ final class ConnectionInput {
         patience.partArrived(lastReadNanos);
         if (connection.isLoggingIn()) {
             connection.fatal(ErrorCode.PROTOCOL, "a client has to wait for WELCOME before it sends on");
-        } else if (endpoint.memory().keep(bytes)) {
+        } else if (mayKeep(bytes) && endpoint.memory().keep(bytes)) {
             keptBytes = bytes;
             shardSide.showLife();
         } else {
             connection.fatal(
                     ErrorCode.LIMIT_REACHED, "too many clients have sent a large frame in part only; try again later");
         }
+    }
+
+    /** Leaves half of the memory to users with permissions, whose connections end when there is none. */
+    private boolean mayKeep(int bytes) {
+        return !endpoint.memory().isInputShortWith(bytes) || connection.hasPermissions();
     }
 
     /** Releases the bytes that were not handled. Repeating it is harmless. */

@@ -46,7 +46,7 @@ public final class Endpoint implements AutoCloseable {
     private final LoginDelays loginDelays = new LoginDelays();
     private final AtomicInteger open = new AtomicInteger();
     private final Set<ConnectionHandler> connections = ConcurrentHashMap.newKeySet();
-    /** Connections that have not logged in, the oldest first. */
+    /** Connections that have not logged in, or have done so without any permission; the oldest first. */
     private final Set<ConnectionHandler> newcomers = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final Map<Reconnecting, ConnectionHandler> connectionIds = new ConcurrentHashMap<>();
@@ -208,13 +208,15 @@ public final class Endpoint implements AutoCloseable {
         return true;
     }
 
-    /** Makes room, so that strangers cannot keep clients out; false when few have not logged in, who must not evict each other. */
+    /** Makes room, so that strangers cannot keep clients out; false when there are few newcomers, who must not evict each other. */
     private boolean dropOldestNewcomer() {
         ConnectionHandler oldest;
         synchronized (newcomers) {
-            if (newcomers.size() < Math.max(2, maxConnections / 20)) return false;
-            oldest = newcomers.iterator().next();
-            newcomers.remove(oldest);
+            do {
+                if (newcomers.size() < Math.max(2, maxConnections / 20)) return false;
+                oldest = newcomers.iterator().next();
+                newcomers.remove(oldest);
+            } while (oldest.hasPermissions()); // granted since its login
         }
         oldest.close();
         return true;
@@ -233,7 +235,7 @@ public final class Endpoint implements AutoCloseable {
 
     /** Returns the connection that the same client, of the same user, had before; null when there is none. */
     ConnectionHandler takeConnectionId(long connectionId, ConnectionHandler connection) {
-        newcomers.remove(connection);
+        if (connection.hasPermissions()) newcomers.remove(connection);
         if (connectionId == 0) return null;
         return connectionIds.put(new Reconnecting(connection.identity(), connectionId), connection);
     }

@@ -53,7 +53,7 @@ final class Handshake {
     private void authenticated(Caller who) {
         caller = who;
         ClientIdentity identity = new ClientIdentity(hello.user(), hello.secret());
-        ConnectionHandler earlier = connection.identify(identity, hello.connectionId());
+        ConnectionHandler earlier = connection.identify(who, identity, hello.connectionId());
         if (earlier != null) earlier.replaced();
         endpoint.onShard(() -> {
             if (earlier != null) earlier.shardSide().endSession(); // whatever still arrives from it is not taken

@@ -53,7 +53,12 @@ public final class ConnectionMemory {
 
     /** Whether frames of which only a part has arrived take more than half of what they may. */
     public boolean isInputShort() {
-        return inputBytes.get() > mostInputBytes / 2;
+        return isInputShortWith(0);
+    }
+
+    /** Whether {@link #isInputShort} would hold if more bytes were kept. */
+    public boolean isInputShortWith(long moreBytes) {
+        return inputBytes.get() + moreBytes > mostInputBytes / 2;
     }
 
     /** Keeps part of a frame until the rest comes; false when all connections together keep too much already. */
