@@ -67,6 +67,14 @@ record ClusterReport(Map<String, String> cluster, List<Map<String, String>> brok
         return isServing() && inStepWithout(id) >= number("majority");
     }
 
+    /** Whether the leader reaches less than a majority. It leads for a moment longer then, but can confirm nothing. */
+    boolean hasLostMajority() {
+        long reached = brokers.stream()
+                .filter(broker -> votes(broker) && !"away".equals(broker.get("state")))
+                .count();
+        return isFromLeader() && reached < number("majority");
+    }
+
     /** As {@link #inStepWithout}, and without those that are drained: they have been told that they may be stopped. */
     long stayingWithout(String id) {
         return brokers.stream()

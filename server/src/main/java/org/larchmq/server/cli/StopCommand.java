@@ -71,6 +71,7 @@ final class StopCommand implements Callable<Integer> {
             return; // it is not asked for what it cannot say
         }
         boolean isNeeded = report.isServing()
+                && !report.hasLostMajority()
                 && report.number("replicas") > 1
                 && report.named(address).stream()
                         .anyMatch(broker -> ClusterReport.votes(broker) && !report.canSpare(broker.get("id")));

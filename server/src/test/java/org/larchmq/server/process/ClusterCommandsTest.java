@@ -1,6 +1,7 @@
 package org.larchmq.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
@@ -79,6 +80,18 @@ class ClusterCommandsTest {
                 .contains("may lead again");
         assertThat(brokers.run("stop", "--force", "--data", second.data.toString()))
                 .startsWith("exit code 0\n");
+        assertThat(brokers.run("stop", "--data", brokers.get(2).data.toString()))
+                .startsWith("exit code 0\n");
+    }
+
+    /** The leader goes on for a moment without its followers; the command runs in this process to meet that moment. */
+    @Test
+    void theLastBrokerIsStoppedWithoutForceEvenIfItStillLeads() throws Exception {
+        brokers.get(1).process.kill();
+        brokers.get(2).process.kill();
+        Broker last = brokers.get(0);
+        await("it misses both").until(() -> cluster(last, "status").matches("(?s).* away .* away .*"));
+        assertThat(TestBrokers.runHere("stop", "--data", last.data.toString())).startsWith("exit code 0\n");
     }
 
     @Test
