@@ -118,8 +118,9 @@ final class LogAppender {
     boolean hasRoomFor(int bytes) {
         long wanted = EntryFormat.aligned(bytes) + heads.expectedBytes();
         try {
-            if (current != null && current.endOffset() - endOffset >= wanted) space.require(endOffset + wanted);
-            else space.prepareNext(current == null ? endOffset : current.endOffset(), wanted);
+            long segmentEnd = current == null ? endOffset : current.endOffset();
+            if (current != null) space.require(Math.min(segmentEnd, endOffset + wanted));
+            if (current == null || segmentEnd - endOffset < wanted) space.prepareNext(segmentEnd, wanted);
             return true;
         } catch (StoreException e) {
             if (e.error().isPassing()) return false;
@@ -191,6 +192,7 @@ final class LogAppender {
     private void beginSegment(int aligned) {
         long base = current == null ? endOffset : current.endOffset();
         boolean headDue = heads.isDueAt(base);
+        if (current != null) space.require(spaceNeeded(0)); // for the filler: copied entries may have left no room
         space.makeNextLargeEnough(base, aligned);
         space.prepareNext(base, headDue ? heads.expectedBytes() + aligned : aligned);
         if (current != null && endOffset < current.endOffset()) {

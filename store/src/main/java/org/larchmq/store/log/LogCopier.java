@@ -49,7 +49,8 @@ final class LogCopier {
             else space.require(end);
             segment.append(range.bytes().duplicate(), range.from());
         } catch (StoreException e) {
-            if (!e.error().isPassing()) failure.set(e);
+            if (e.error().isPassing()) space.topUp(appender.endOffset()); // fails too, and messages are then refused
+            else failure.set(e);
             throw e;
         }
         noteEpochs(range, epochs);

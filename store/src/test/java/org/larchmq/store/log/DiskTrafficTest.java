@@ -90,11 +90,24 @@ class DiskTrafficTest {
     void aFullDiskTakesNoPartOfACopyInBulk() {
         ReplicaLog leader = leaderWith(new SimulatedDisk(1), 6);
         SimulatedDisk disk = new SimulatedDisk(2).capacity(7 * MIB / 2);
-        ReplicaLog follower = open(disk).replica();
+        CommitLog log = open(disk);
+        ReplicaLog follower = log.replica();
         assertThatThrownBy(() -> copy(leader, follower, 5)).hasMessageContaining("DISK_FULL");
         assertThat(open(disk.copy()).endOffset()).isEqualTo(follower.endOffset());
+        assertThat(log.acceptsMessages()).as("its leader is to refuse senders").isFalse();
         disk.capacity(100 * MIB);
         copy(leader, follower, 2);
+    }
+
+    @Test
+    void aFillerRightAfterACopyInBulkCanBeRead() {
+        ReplicaLog leader = leaderWith(new SimulatedDisk(1), 16);
+        CommitLog elected = open(new SimulatedDisk(2));
+        copy(leader, elected.replica(), 16);
+        long filler = elected.endOffset();
+        while (elected.endOffset() < 26 * MIB) LogFixture.append(elected, 1, 1_000_000); // out of the tail's memory
+        elected.write();
+        assertThat(elected.replica().read(filler, MIB).to()).isEqualTo(16 * MIB);
     }
 
     @Test

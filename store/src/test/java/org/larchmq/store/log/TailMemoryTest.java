@@ -20,7 +20,7 @@ class TailMemoryTest {
         LogFixture.append(log, 0, 100); // begins the segment
         LogFixture.flush(log);
         disk.forget();
-        for (int i = 1; i < 50; i++) LogFixture.append(log, i, 100);
+        for (int i = 1; i < 25; i++) LogFixture.append(log, i, 100); // within one block, so no zeros come first
         log.write();
         assertThat(disk.changes()).containsExactly("write commitlog/" + Segment.fileName(0));
         log.write();
