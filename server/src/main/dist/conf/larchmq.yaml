@@ -222,8 +222,8 @@ cluster:
   ## anew.
   # keepForReplicas: 8
 
-  ## Bytes per second that a leader sends a replica that is far behind, beyond what clients add to the
-  ## log. There is no limit with 0, or while clients wait for that replica.
+  ## Bytes per second that a leader sends a replica that is far behind, beyond what clients add to
+  ## the log. There is no limit with 0, or while clients wait for that replica.
   # catchUpRate: 128MiB
 
 destinations:

@@ -16,7 +16,7 @@ import org.larchmq.message.ByteWriter;
  * @param logEnd       where its log ends
  * @param drained      whether an operator wants it to lead no more
  * @param wrongClock   whether it takes its own clock for wrong
- * @param diskFull     whether its disk has less left than its reserve
+ * @param diskFull     whether its disk takes no messages
  * @param groupPort    where its JGroups channel listens; 0 while it has none
  * @param safeOffset   up to where its log is committed and on its disk; -1 while its store is not open
  * @param heardOffsets the safeOffset that it has heard last from each of the other voters

@@ -14,8 +14,8 @@ final class CatchUpPace {
     static final long NEAR_BYTES = 16 << 20;
     /** Well below the time after which a follower repeats its request. */
     static final long LONGEST_DELAY_NANOS = 200_000_000;
-    /** The time that a replica may make up for after it was slower than the limit. */
-    private static final long CREDIT_NANOS = 100_000_000;
+    /** What a replica may make up for at full speed. More than clients add during the longest delay, or it would never gain. */
+    static final long CREDIT_BYTES = 256 << 20;
 
     private final long bytesPerSecond;
     private final Map<ReplicaId, Request> lastRequests = new HashMap<>();
@@ -32,13 +32,14 @@ final class CatchUpPace {
         Request last = lastRequests.remove(replica);
         if (bytesPerSecond == 0 || behindBytes <= NEAR_BYTES) return 0;
         double delayNanos = 0;
-        if (last != null) {
-            double costNanos = 1e9 * (last.behindBytes - behindBytes) / bytesPerSecond;
-            delayNanos = last.dueNanos - nowNanos + costNanos;
-        }
-        long boundedNanos = (long) Math.max(-CREDIT_NANOS, Math.min(LONGEST_DELAY_NANOS, delayNanos));
+        if (last != null) delayNanos = last.dueNanos - nowNanos + nanosFor(last.behindBytes - behindBytes);
+        long boundedNanos = (long) Math.max(-nanosFor(CREDIT_BYTES), Math.min(LONGEST_DELAY_NANOS, delayNanos));
         lastRequests.put(replica, new Request(behindBytes, nowNanos + boundedNanos));
         return TimeUnit.NANOSECONDS.toMillis(Math.max(0, boundedNanos));
+    }
+
+    private double nanosFor(long bytes) {
+        return 1e9 * bytes / bytesPerSecond;
     }
 
     /** Forgets a replica that is not connected any more. */

@@ -29,7 +29,7 @@ public record ClusterSettings(
         GroupSettings group) {
     public static final int DEFAULT_REPLICAS = 3, DEFAULT_KEPT_SEGMENTS = 8;
     public static final long DEFAULT_CATCH_UP_RATE_BYTES = 128 << 20;
-    private static final long LEAST_CATCH_UP_RATE_BYTES = 8 << 20;
+    private static final long LEAST_CATCH_UP_RATE_BYTES = 8 << 20, MOST_CATCH_UP_RATE_BYTES = 1L << 40;
     private static final int MOST_KEPT_SEGMENTS = 10_000, LONGEST_NAME = 100, LAST_PORT = 65_535;
 
     public ClusterSettings {
@@ -61,9 +61,10 @@ public record ClusterSettings(
             throw new IllegalArgumentException(
                     "cluster.keepForReplicas must be from 1 to " + MOST_KEPT_SEGMENTS + ", is " + keepForReplicas);
         }
-        if (catchUpRateBytes != 0 && catchUpRateBytes < LEAST_CATCH_UP_RATE_BYTES) {
+        boolean isTooSlow = catchUpRateBytes != 0 && catchUpRateBytes < LEAST_CATCH_UP_RATE_BYTES;
+        if (isTooSlow || catchUpRateBytes > MOST_CATCH_UP_RATE_BYTES) {
             throw new IllegalArgumentException(
-                    "cluster.catchUpRate must be at least 8MiB, or 0 for no limit, is " + catchUpRateBytes + " bytes");
+                    "cluster.catchUpRate must be from 8MiB to 1TiB, or 0 for no limit, is " + catchUpRateBytes + " bytes");
         }
     }
 

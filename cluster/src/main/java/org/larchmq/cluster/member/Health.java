@@ -93,7 +93,7 @@ final class Health {
     }
 
     private boolean isDiskFull(Life life) {
-        return life != null && freeBytes >= 0 && freeBytes < life.replicas().reservedBytes();
+        return life != null && life.replicas().isDiskFull(freeBytes);
     }
 
     void drain(boolean isWanted) {

@@ -3,6 +3,7 @@ package org.larchmq.cluster.member;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.larchmq.cluster.quorum.LogEnd;
+import org.larchmq.cluster.quorum.QuorumLog;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 
@@ -68,13 +69,13 @@ final class Replicas {
         life.writtenBeside();
     }
 
-    /** Whether this replica leads, and has a majority in step without another one. */
+    /** Whether this replica serves, is not handing over, and has a majority in step without another one. */
     boolean commitsWithout(ReplicaId other) {
         VoterSet voters = life.quorum().voters();
         long inStep = voters.ids().stream()
                 .filter(voter -> !voter.equals(other) && life.quorum().isInStep(voter, life.now()))
                 .count();
-        return inStep >= voters.majority();
+        return inStep >= voters.majority() && life.quorum().mayServe(life.now());
     }
 
     /** Whether the last change could still be taken back. */
@@ -97,9 +98,11 @@ final class Replicas {
         return log.safeOffset(life.quorum());
     }
 
-    /** This replica's disk is full while it has fewer bytes left. */
-    long reservedBytes() {
-        return log.store().reservedBytes();
+    /** Whether this replica's disk takes no messages, be it for a quota. @param freeBytes -1 when they are not known */
+    boolean isDiskFull(long freeBytes) {
+        // the pressure of a leader includes that of its followers
+        boolean refuses = !life.isOver() && !log.leads() && log.pressure() >= QuorumLog.FULL;
+        return refuses || freeBytes >= 0 && freeBytes < log.store().reservedBytes();
     }
 
     /** Where a replica is reached by the others; empty when that is not known. */

@@ -13,32 +13,33 @@ class CatchUpPaceTest {
 
     private final CatchUpPace pace = new CatchUpPace(10 * MIB);
 
-    /** Lets a replica that needs 1 ms for each MiB gain 100 MiB, and returns the time when it has. */
+    /** Lets a replica that needs 1 ms for each MiB gain 1,000 MiB, and returns the time when it has. */
     private static long millisAfterCatchingUp(CatchUpPace of, long fromMillis, long addedMebibytesPerSecond) {
         long millis = fromMillis;
-        for (long behind = CatchUpPace.NEAR_BYTES + 100 * MIB; behind > CatchUpPace.NEAR_BYTES; ) {
+        for (long behind = CatchUpPace.NEAR_BYTES + 1_000 * MIB; behind > CatchUpPace.NEAR_BYTES; ) {
             long took = 1 + of.delayMillis(REPLICA, behind, millis * MILLI);
             millis += took;
+            assertThat(millis).as("it never catches up").isLessThan(1_000_000);
             behind += took * addedMebibytesPerSecond * MIB / 1_000 - MIB;
         }
         return millis;
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 5, 50, 200})
+    @ValueSource(longs = {0, 5, 50, 200, 800})
     void aReplicaGainsAtTheRateWhateverClientsAdd(long addedMebibytesPerSecond) {
-        assertThat(millisAfterCatchingUp(pace, 0, addedMebibytesPerSecond)).isBetween(9_000L, 11_000L);
+        assertThat(millisAfterCatchingUp(pace, 0, addedMebibytesPerSecond)).isBetween(99_000L, 101_000L);
     }
 
     @Test
-    void aLongPauseEarnsNoBurst() {
-        pace.delayMillis(REPLICA, CatchUpPace.NEAR_BYTES + 100 * MIB, 0);
-        assertThat(millisAfterCatchingUp(pace, 60_000, 0)).isGreaterThan(68_000);
+    void aLongPauseEarnsOnlyABoundedBurst() {
+        pace.delayMillis(REPLICA, CatchUpPace.NEAR_BYTES + 1_000 * MIB, 0);
+        assertThat(millisAfterCatchingUp(pace, 600_000, 0)).isGreaterThan(674_000);
     }
 
     @Test
     void withoutARateNobodyWaits() {
-        assertThat(millisAfterCatchingUp(new CatchUpPace(0), 0, 0)).isEqualTo(100);
+        assertThat(millisAfterCatchingUp(new CatchUpPace(0), 0, 0)).isEqualTo(1_000);
     }
 
     @Test

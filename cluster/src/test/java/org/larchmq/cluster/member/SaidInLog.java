@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -11,9 +12,12 @@ import org.slf4j.LoggerFactory;
 final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("org.larchmq");
+    private final Logger ofCluster = (Logger) LoggerFactory.getLogger("org.larchmq.cluster");
+    private final Level levelBefore = ofCluster.getLevel();
 
     SaidInLog() {
         start();
+        ofCluster.setLevel(Level.INFO);
         logger.addAppender(this);
     }
 
@@ -40,5 +44,6 @@ final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseab
     @Override
     public void close() {
         logger.detachAppender(this);
+        ofCluster.setLevel(levelBefore);
     }
 }
