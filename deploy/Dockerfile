@@ -3,7 +3,7 @@
 FROM eclipse-temurin:17-jre
 COPY . /opt/larchmq
 ENV PATH="/opt/larchmq/bin:$PATH"
-RUN install -d -o 10001 -g 10001 /var/lib/larchmq
+RUN larchmq share-classes --cluster && chmod a+r /opt/larchmq/lib/classes-* && install -d -o 10001 -g 10001 /var/lib/larchmq
 USER 10001:10001
 ENTRYPOINT ["larchmq"]
 CMD ["start", "--data", "/var/lib/larchmq/data"]
