@@ -30,7 +30,7 @@ final class ShardSide {
     private final Turn turn;
     private final HandedFrames handedOver = new HandedFrames();
     private final Patience patience;
-    private volatile LarchSession session;
+    private volatile LarchSession session; // null before the login and after CLOSE
     private volatile ConnectionLink link;
     private BrokerDoor door;
     private volatile boolean broken;
@@ -72,7 +72,7 @@ final class ShardSide {
      * @param leaseMillis the longest time for which a PONG has let the client hand messages over
      */
     void abandon(Serving now, int leaseMillis) {
-        if (session == null) return; // it has not been let in
+        if (link == null) return; // it has not been let in
         stop();
         long leftMillis = leaseLeftMillis(leaseMillis);
         if (leftMillis > 0) endpoint.leaseHolders().add(connection, leftMillis);
@@ -87,7 +87,7 @@ final class ShardSide {
 
     /** Ends the session, if there is one, and drops what was not sent to its client or not taken from it. */
     void stop() {
-        if (session == null) return;
+        if (link == null) return;
         broken = true;
         endSession();
         link.abandon();
@@ -95,7 +95,7 @@ final class ShardSide {
 
     /** Has the client know that the cluster is another one now. */
     void tell(ClusterView cluster) {
-        if (session != null && !broken) link.cluster(cluster);
+        if (link != null && !broken) link.cluster(cluster);
     }
 
     /**
@@ -125,7 +125,7 @@ final class ShardSide {
     }
 
     private void writable() {
-        session.broker().writable();
+        if (session != null) session.broker().writable();
     }
 
     /** Whether the client gets no more done for it until it has taken what it was answered. Any thread. */
@@ -144,22 +144,33 @@ final class ShardSide {
      */
     boolean handle(FrameType type, ByteBuffer bytes, int from, int to, long until) {
         turnUntil = until;
+        LarchSession open = session;
         if (type == FrameType.PING) {
             ByteReader in = new ByteReader().reset(bytes, from, to);
             long sentAt = in.getLong();
             in.end();
             answerPing(sentAt);
+        } else if (open == null) {
+            boolean isHarmless = type == FrameType.PRODUCER || type == FrameType.PRODUCER_CLOSED;
+            if (!isHarmless) throw ProtocolException.malformed("a request after the end of the session");
         } else if (type == FrameType.SET_CLIENT_ID) {
             setClientId(new ByteReader().reset(bytes, from, to));
         } else {
             if (type == FrameType.CLOSE) clientId.free();
             int collectedBytes = link.collectedBytes();
-            boolean isDone = endpoint.requests().handle(session, type, bytes, from, to, turn);
+            boolean isDone = endpoint.requests().handle(open, type, bytes, from, to, turn);
             link.handled(type, collectedBytes);
             if (type == FrameType.PART) showLife();
+            else if (type == FrameType.CLOSE) forgetSession();
             return isDone;
         }
         return true;
+    }
+
+    /** Frees the memory of an ended session: no limit counts it any more, and its client may stay connected. */
+    private void forgetSession() {
+        session = null;
+        link.onNotDelivered(consumerId -> {});
     }
 
     private void answerPing(long sentAt) {

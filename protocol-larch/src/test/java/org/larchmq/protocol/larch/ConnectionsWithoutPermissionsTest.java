@@ -7,6 +7,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -26,6 +28,8 @@ import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
+import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.LoopTuning;
@@ -35,6 +39,7 @@ import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.wire.ClientSecret;
 import org.larchmq.wire.ClusterView;
+import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Protocol;
 
@@ -49,6 +54,8 @@ class ConnectionsWithoutPermissionsTest {
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private final List<RuntimeException> failures = new ArrayList<>();
     private Endpoint endpoint;
+    private SimulatedBroker broker;
+    private WeakReference<Object> lastSession;
 
     private static final class Rules implements Access, Authenticator {
         private AccessRules rules =
@@ -89,9 +96,18 @@ class ConnectionsWithoutPermissionsTest {
         BrokerSettings settings = SimulatedBroker.SETTINGS.with(network).with(access);
         var about = new Endpoint.About("broker", "test");
         onShard(() -> {
-            SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
+            broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
             endpoint = new Endpoint(settings, List.of(), shardLoop, about, MEMORY_BYTES, failures::add);
-            endpoint.serve(new Serving.Here(broker.shard.door(), new UUID(0, 1), ClusterView.ALONE));
+            endpoint.serve(new Serving.Here(watched(broker.shard.door()), new UUID(0, 1), ClusterView.ALONE));
+        });
+    }
+
+    private BrokerDoor watched(BrokerDoor door) {
+        Class<?>[] types = {BrokerDoor.class};
+        return (BrokerDoor) Proxy.newProxyInstance(getClass().getClassLoader(), types, (proxy, method, arguments) -> {
+            Object result = method.invoke(door, arguments);
+            if (result instanceof BrokerSession) lastSession = new WeakReference<>(result);
+            return result;
         });
     }
 
@@ -162,6 +178,25 @@ class ConnectionsWithoutPermissionsTest {
         for (int i = 0; i < 4; i++) sendPart(connect("eve"), MEMORY_BYTES / 4);
         sendPart(connect("alice"), MEMORY_BYTES / 2);
         assertThat(channels).extracting(EmbeddedChannel::isOpen).containsExactly(true, true, false, false, true);
+    }
+
+    @Test
+    void aClientThatStaysConnectedAfterCloseKeepsNoSessionOnTheHeap() {
+        EmbeddedChannel eve = connect("eve");
+        ByteWriter out = new ByteWriter(64);
+        for (FrameType type : List.of(FrameType.PRODUCER, FrameType.CLOSE, FrameType.PRODUCER_CLOSED)) {
+            int mark = type.begin(out);
+            out.putInt(1);
+            FrameType.end(out, mark);
+        }
+        onShard(() -> eve.writeInbound(Unpooled.wrappedBuffer(out.toByteArray())));
+        for (int i = 0; i < 100 && !lastSession.refersTo(null); i++) {
+            onShard(eve::runPendingTasks);
+            onShard(broker::run);
+            System.gc();
+        }
+        assertThat(lastSession.get()).isNull();
+        assertThat(eve.isOpen()).isTrue();
     }
 
     private void sendPart(EmbeddedChannel channel, int bytes) {
