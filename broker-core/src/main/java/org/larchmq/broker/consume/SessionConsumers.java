@@ -128,7 +128,7 @@ public final class SessionConsumers {
         if (consumers.containsKey(consumerId) || browsers.containsKey(consumerId)) {
             throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "consumer id " + consumerId + " is in use");
         }
-        destinations.guard().checkRoom(UserLimit.CONSUMERS);
+        destinations.guard().reserveNextConsumer(consumers.size() + browsers.size());
         int limit = room.limits.maxConsumersPerConnection();
         if (consumers.size() + browsers.size() >= limit) {
             throw new ProtocolException(

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
+import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
@@ -80,6 +81,12 @@ public final class OpenSession implements BrokerSession {
     }
 
     // ---- sending
+
+    @Override
+    public void reserveProducers(int count) {
+        begin();
+        destinations.guard().reserve(OpenObject.PRODUCER, count);
+    }
 
     @Override
     public void send(long sendSequence, int destination, MessageRef message) {

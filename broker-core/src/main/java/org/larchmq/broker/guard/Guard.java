@@ -12,6 +12,7 @@ import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.session.Client;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -22,6 +23,7 @@ public final class Guard {
     final Foundation shard;
     final Backlogs backlogs;
     final SendingSessions sendingSessions;
+    final ObjectMemory objects = new ObjectMemory(Runtime.getRuntime().maxMemory());
     private final Access access;
     private final Map<String, Account> accounts = new HashMap<>();
 
@@ -35,6 +37,11 @@ public final class Guard {
 
     public Access access() {
         return access;
+    }
+
+    /** Returns how much of the heap the open objects of all sessions take. */
+    public Budget objectBudget() {
+        return objects.budget();
     }
 
     /** Counts a new session in. @throws ProtocolException when its user is gone, or has too many connections */

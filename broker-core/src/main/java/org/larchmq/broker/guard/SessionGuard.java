@@ -40,6 +40,7 @@ public final class SessionGuard {
     private final Access access;
     private final Client client;
     private final Account account;
+    private final ObjectMemory.Share objects;
     private boolean isPaused;
     private int refusals;
 
@@ -49,11 +50,13 @@ public final class SessionGuard {
         this.access = room.access();
         this.client = client;
         this.account = account;
+        this.objects = room.objects.new Share(this::allowsAnything);
     }
 
     /** Counts the session out. Call once. */
     public void ended() {
         count(UserLimit.CONNECTIONS, -1);
+        objects.ended();
         room.sendingSessions.ended(client.caller());
         room.left(client.user(), account);
     }
@@ -156,6 +159,29 @@ public final class SessionGuard {
 
     private String createdPrefix() {
         return "created/" + client.user() + "\n";
+    }
+
+    // ---- memory
+
+    /** Reserves memory for so many objects at once, until the session ends. Returns the refusal; null for none. */
+    public Answer.Refused tryReserve(OpenObject kind, int count) {
+        if (objects.reserve(kind, count)) return null;
+        return overLimit(
+                "heap",
+                "the broker has no memory for more " + kind.plural + " on this connection; close connections that"
+                        + " have had many objects open, or give the broker a larger heap (-Xmx)");
+    }
+
+    /** @throws ProtocolException LIMIT_REACHED when {@link #tryReserve} refuses */
+    public void reserve(OpenObject kind, int count) {
+        Answer.Refused refused = tryReserve(kind, count);
+        if (refused != null) throw new ProtocolException(refused.code(), refused.why());
+    }
+
+    /** @throws ProtocolException LIMIT_REACHED when a session with so many consumers may not have one more */
+    public void reserveNextConsumer(int existing) {
+        checkRoom(UserLimit.CONSUMERS);
+        reserve(OpenObject.CONSUMER, existing + 1);
     }
 
     // ---- sending

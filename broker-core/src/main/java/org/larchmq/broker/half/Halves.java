@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Set;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.RedeliveryRules;
+import org.larchmq.broker.guard.OpenObject;
+import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.DecidedBy;
 import org.larchmq.broker.journal.HalfEntry.Decision;
@@ -105,12 +107,19 @@ public final class Halves {
         long owner = halves.owner(request.group(), client.user());
         if (request instanceof Prepare prepare) prepare(client, destinations, requestId, owner, prepare);
         else if (request instanceof Decide decide) decide(client, requestId, owner, decide);
-        else if (request instanceof Listen listen) listen(client, requestId, owner, listen.isListening());
+        else if (request instanceof Listen listen)
+            listen(client, destinations.guard(), requestId, owner, listen.isListening());
         else throw new AssertionError("no rule for " + request);
         shard.cycle().schedule();
     }
 
-    private void listen(Client client, int requestId, long owner, boolean isListening) {
+    private void listen(Client client, SessionGuard guard, int requestId, long owner, boolean isListening) {
+        Answer.Refused noMemory =
+                isListening ? guard.tryReserve(OpenObject.HALF_GROUP, listeners.groupsWith(owner, client)) : null;
+        if (noMemory != null) {
+            client.output().answered(requestId, noMemory);
+            return;
+        }
         if (!isListening) listeners.remove(owner, client);
         else if (!listeners.add(owner, client)) {
             refuse(

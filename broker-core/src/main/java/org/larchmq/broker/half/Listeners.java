@@ -38,6 +38,13 @@ final class Listeners {
         return true;
     }
 
+    /** Returns for how many groups the client would answer after {@link #add}. */
+    int groupsWith(long owner, Client client) {
+        Listener listener = listeners.get(client);
+        if (listener == null) return 1;
+        return listener.owners.size() + (listener.owners.contains(owner) ? 0 : 1);
+    }
+
     void remove(long owner, Client client) {
         Listener listener = listeners.get(client);
         if (listener == null || !listener.owners.remove(owner)) return;

@@ -112,6 +112,7 @@ public final class Budgets {
                 SelectorTexts.LIMIT_OF_ALL,
                 "characters",
                 "a connection 1/10 of it"));
+        all.add(rooms.guard().objectBudget());
     }
 
     private void addLoop(List<Budget> all) {

@@ -33,6 +33,9 @@ public interface BrokerSession {
 
     // ---- sending
 
+    /** Reserves memory for so many producers at once, which the protocol keeps. Throws LIMIT_REACHED without it. */
+    void reserveProducers(int count);
+
     /** Sends a message, whose layout was checked. */
     void send(long sendSequence, int destination, MessageRef message);
 

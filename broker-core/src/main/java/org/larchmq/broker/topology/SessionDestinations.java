@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -153,6 +154,7 @@ public final class SessionDestinations {
 
     private void answerWith(int requestId, Supplier<Destination> found) {
         try {
+            guard.reserve(OpenObject.DESTINATION, opened.size() + 1); // first, so that a refusal creates nothing
             Destination destination = found.get();
             remember(destination);
             client.output().answered(requestId, new Answer.Opened(destination.id(), destination.name()));

@@ -70,6 +70,11 @@ public final class Branches {
             refuse(client, requestId, ErrorCode.LIMIT_REACHED, text);
             return;
         }
+        Answer.Refused noMemory = session.tryReserveWork();
+        if (noMemory != null) {
+            answer(client, requestId, noMemory);
+            return;
+        }
         OpenBranch branch = start.isJoin()
                 ? joined(client, requestId, start.branch())
                 : begun(session, requestId, start.branch(), start.timeoutMillis());

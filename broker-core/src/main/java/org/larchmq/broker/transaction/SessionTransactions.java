@@ -14,6 +14,7 @@ import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.delivery.BranchHoldings;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Settling;
+import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.TransactionEntry.TransactionNamed;
@@ -330,6 +331,11 @@ public final class SessionTransactions {
             if (consumer.heldMessages() < held) sources.add(new BranchSource(from, destinations.guard()));
         });
         return sources;
+    }
+
+    /** Reserves memory for another piece of work for a branch. Returns the refusal; null for none. */
+    Answer.Refused tryReserveWork() {
+        return destinations.guard().tryReserve(OpenObject.BRANCH_WORK, open.size() + 1);
     }
 
     boolean isOpen(long transactionId) {

@@ -21,7 +21,7 @@ final class LarchSession {
     /** @param compressions how the client was told that it may compress, a set of {@link Compression} */
     LarchSession(BrokerSession broker, ClientIdentity identity, int compressions) {
         this.broker = broker;
-        this.producers = new Producers(identity);
+        this.producers = new Producers(identity, broker::reserveProducers);
         this.compressions = compressions;
     }
 

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -14,13 +15,16 @@ final class Producers {
     private static final int LIMIT = 65_536;
 
     private final ClientIdentity identity;
+    private final IntConsumer reserve;
     private final Map<Integer, Long> idByIndex = new HashMap<>(4);
     private final Set<Long> ids = new HashSet<>(4);
     private LongConsumer onClose = id -> {};
     private long lastChecked; // 0: none
 
-    Producers(ClientIdentity identity) {
+    /** @param reserve told how many producers there are about to be; it throws to refuse the new one */
+    Producers(ClientIdentity identity, IntConsumer reserve) {
         this.identity = identity;
+        this.reserve = reserve;
     }
 
     /**
@@ -35,6 +39,7 @@ final class Producers {
                     ErrorCode.LIMIT_REACHED,
                     "a connection has " + LIMIT + " producers; close those that are not needed any more");
         }
+        reserve.accept(idByIndex.size() + 1);
         long id = identity.producerId(index);
         idByIndex.put(index, id);
         ids.add(id);

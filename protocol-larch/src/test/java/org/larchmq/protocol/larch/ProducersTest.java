@@ -12,7 +12,7 @@ class ProducersTest {
     private static final ClientSecret SECRET = ClientSecret.of(new byte[ClientSecret.BYTES]);
 
     private final ClientIdentity identity = new ClientIdentity("ann", SECRET);
-    private final Producers producers = new Producers(identity);
+    private final Producers producers = new Producers(identity, count -> {});
 
     private void assertUnknown(long producerId) {
         assertThatThrownBy(() -> producers.check(producerId))

@@ -1,0 +1,20 @@
+package org.larchmq.broker.guard;
+
+/** The kinds of objects that {@link ObjectMemory} counts, with an estimate of the heap that one of each takes. */
+public enum OpenObject {
+    PRODUCER("sending sessions", 160),
+    DESTINATION("opened destinations", 128),
+    /** The estimate includes a subscription that ends with the consumer. */
+    CONSUMER("consumers and browsers", 2048),
+    HALF_GROUP("groups of half messages", 384),
+    /** Work for a branch of a distributed transaction, which may outlive the branch. */
+    BRANCH_WORK("open transactions", 512);
+
+    final String plural;
+    final int sizeBytes;
+
+    OpenObject(String plural, int sizeBytes) {
+        this.plural = plural;
+        this.sizeBytes = sizeBytes;
+    }
+}
