@@ -23,8 +23,8 @@ final class Leader extends Role {
     private static final int MOST_FOLLOWERS = 16;
     /** So much is worth a message of its own to followers that the next commitment does not need. */
     private static final long WORTHWHILE_BYTES = 256 << 10;
-
-    private static final long SPARE_NANOS = 2_000_000;
+    /** How long less waits after the last confirmation of a needed follower, and how long at most. */
+    private static final long SPARE_NANOS = 2_000_000, LONGEST_SPARE_NANOS = 20_000_000;
 
     private final Map<ReplicaId, Progress> followers = new TreeMap<>();
     private long epochStart;
@@ -32,11 +32,10 @@ final class Leader extends Role {
     private long completeFrom;
     private long electedAt;
     private long flushSince;
-    private long lastFlushed;
-    private long lastWritten;
+    private long lastFlushed, lastWritten;
     private long sentUpTo;
     private long lookAt;
-    private long spareAt = Long.MAX_VALUE;
+    private long spareAt = Long.MAX_VALUE, spareSince;
     private int pressureOfOthers;
     private long leaseUntil;
     private ReplicaId successor;
@@ -171,6 +170,8 @@ final class Leader extends Role {
 
     private void count(Progress progress, long flushed, long now) {
         if (!progress.countsFlush(self.rules) || !self.log.isPlace(flushed)) return;
+        boolean putsOffSpares = !progress.isSpare && flushed > progress.flushed() && spareAt != Long.MAX_VALUE;
+        if (putsOffSpares) spareAt = Math.min(spareSince + LONGEST_SPARE_NANOS, now + SPARE_NANOS);
         progress.flushed(Math.min(flushed, self.log.endOffset()), now);
         commit();
     }
@@ -198,7 +199,8 @@ final class Leader extends Role {
     /** Whether a spare follower gets its entries later, with others. */
     private boolean waits(Progress progress, long bytes, long now) {
         if (!progress.isSpare || bytes >= WORTHWHILE_BYTES || now >= spareAt) return false;
-        if (spareAt == Long.MAX_VALUE) spareAt = now + SPARE_NANOS;
+        if (spareAt == Long.MAX_VALUE) spareSince = now;
+        spareAt = Math.min(spareAt, now + SPARE_NANOS);
         return true;
     }
 
@@ -259,9 +261,8 @@ final class Leader extends Role {
         chooseNeeded(now);
         pressureOfOthers = pressureOfOthers(now);
         for (ReplicaId voter : self.log.voters().ids()) {
-            if (!voter.equals(self.id()) && isSilent(followers.get(voter), now)) {
-                self.send(voter, new Message.LeaderKnown(self.epoch(), self.id()));
-            }
+            boolean isLost = !voter.equals(self.id()) && isSilent(followers.get(voter), now);
+            if (isLost) self.send(voter, new Message.LeaderKnown(self.epoch(), self.id()));
         }
         if (!hasBegun) beginEpoch();
         handOver(withMoreRoom(now), now);

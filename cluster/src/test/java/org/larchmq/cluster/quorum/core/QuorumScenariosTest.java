@@ -1052,6 +1052,28 @@ class QuorumScenariosTest {
     }
 
     @Test
+    void aSpareFollowerWaitsOnlyWhileTheNeededOneConfirms() {
+        Story story = new Story(3, Rules::new);
+        SimulatedCluster cluster = story.cluster;
+        cluster.messageMillis = () -> 0.1;
+        cluster.flushMillis = () -> 0.5;
+        cluster.run(500);
+        for (int step = 0; step < 8; step++) {
+            story.write(story.leader, 1);
+            cluster.run(1.5);
+        }
+        List<SimulatedReplica> withAll = story.others(story.leader).stream()
+                .filter(other -> other.log.endOffset() == story.leader.log.endOffset())
+                .toList();
+        assertThat(withAll).hasSize(1);
+
+        withAll.get(0).hangs = true;
+        story.write(story.leader, 1);
+        cluster.run(5);
+        assertThat(story.leader.quorum.mark()).isEqualTo(story.leader.log.endOffset());
+    }
+
+    @Test
     void aFollowerThatReachesTheMarkOfAMinuteAgoIsNotInStep() {
         long second = 1_000_000_000L;
         Progress progress = new Progress();
