@@ -49,6 +49,7 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
         tcp.setPortRange(0);
         tcp.setBundlerType("transfer-queue"); // the default keeps large buffers for each address that a peer invents
         tcp.setPeerAddrReadTimeout(3_000);
+        tcp.setTimeServiceInterval(5_000);
         tcp.enableSuspectEvents(true);
         tcp.getThreadPool().setMaxThreads(16);
         if (tls != null) tcp.setSocketFactory(new TlsSockets(tls));
