@@ -1067,9 +1067,16 @@ class QuorumScenariosTest {
                 .toList();
         assertThat(withAll).hasSize(1);
 
+        SimulatedReplica spare = story.others(story.leader).stream()
+                .filter(other -> !withAll.contains(other))
+                .findFirst()
+                .orElseThrow();
+        long had = spare.log.endOffset();
         withAll.get(0).hangs = true;
         story.write(story.leader, 1);
-        cluster.run(5);
+        cluster.run(2.5);
+        assertThat(spare.log.endOffset()).isGreaterThan(had);
+        cluster.run(30); // an answer of this log has only a few entries
         assertThat(story.leader.quorum.mark()).isEqualTo(story.leader.log.endOffset());
     }
 
