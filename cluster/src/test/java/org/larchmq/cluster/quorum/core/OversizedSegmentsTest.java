@@ -58,6 +58,7 @@ class OversizedSegmentsTest {
     @Test
     void whatRotsInThemComesFromAnotherReplica() {
         writeSome();
+        awaitLargeSegmentsEverywhere(); // the scrub of a start reads only what the log has then
         for (SimulatedReplica replica : cluster.replicas) cluster.restart(replica);
         awaitLargeSegmentsEverywhere();
         for (SimulatedReplica replica : cluster.replicas) {
