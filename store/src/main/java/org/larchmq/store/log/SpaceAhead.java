@@ -89,7 +89,7 @@ final class SpaceAhead {
 
     /**
      * As {@link #require}, for bulk that is written at once. The zeros only take the space, so that a full disk refuses them
-     * and not half of the entries. They are overwritten before a flush, as a rule, and never cost the disk a write.
+     * and not half of the entries. As a rule they are overwritten before a flush, and cost the disk no write.
      */
     void reserve(long offset) {
         if (current.allocatedTo() >= offset) return;

@@ -23,7 +23,7 @@ final class Leader extends Role {
     private static final int MOST_FOLLOWERS = 16;
     /** So much is worth a message of its own to followers that the next commitment does not need. */
     private static final long WORTHWHILE_BYTES = 256 << 10;
-    /** How long less waits after the last confirmation of a needed follower, and how long at most. */
+    /** How long fewer bytes wait after a needed follower's last confirmation, and how long at most. */
     private static final long SPARE_NANOS = 2_000_000, LONGEST_SPARE_NANOS = 20_000_000;
 
     private final Map<ReplicaId, Progress> followers = new TreeMap<>();
