@@ -21,6 +21,10 @@ import org.larchmq.checker.Phase;
 final class ClusterChanges {
     private static final Duration COPY_LIMIT = Duration.ofSeconds(120);
     private static final Duration IN_HAND = Duration.ofMillis(200);
+
+    /** A leader that is cut off from the others says that it leads for almost two leases. */
+    private static final Duration STILL_IN_OFFICE = Duration.ofSeconds(4);
+
     private static final int LATEST_KILL_MILLIS = 1_500;
     private static final long MARK_NANOS = 5_000_000;
 
@@ -61,7 +65,7 @@ final class ClusterChanges {
         long begunNanos = System.nanoTime();
         history.write(HistoryRecord.of(Op.BROKER_KILL, Phase.INFO).build());
         step.run();
-        elections.caused(begunNanos, System.nanoTime());
+        elections.caused(begunNanos, System.nanoTime() + STILL_IN_OFFICE.toNanos());
         Drain.awaitQuiet(history, IN_HAND);
         history.write(HistoryRecord.of(Op.BROKER_START, Phase.INVOKE).build());
     }

@@ -81,7 +81,7 @@ final class SteadyLoad {
         for (Steady client : sending) client.awaitMoving();
     }
 
-    /** Returns when each producer has got further than it is now: a call that was blocked has come back. */
+    /** Returns when each producer has begun and ended a further step. One that is under way may be confirmed already. */
     void awaitNextSteps() throws InterruptedException {
         long nowNanos = System.nanoTime();
         for (Steady client : all()) client.checkAlive();
@@ -142,6 +142,7 @@ final class SteadyLoad {
         private volatile Throwable failure;
         private final CountDownLatch firstStep = new CountDownLatch(1);
         private volatile long lastStepNanos = System.nanoTime();
+        private volatile long lastStepBegunNanos = lastStepNanos;
         private long nextNanos = System.nanoTime();
 
         Steady(String proc, AckMode mode, String options, int window) {
@@ -173,7 +174,9 @@ final class SteadyLoad {
                 prepare(session);
                 session.start();
                 while (!stopping && failure == null) {
+                    long begunNanos = System.nanoTime();
                     step(session);
+                    lastStepBegunNanos = begunNanos;
                     lastStepNanos = System.nanoTime();
                     firstStep.countDown();
                 }
@@ -206,7 +209,7 @@ final class SteadyLoad {
         }
 
         final void awaitStepAfter(long nanos) throws InterruptedException {
-            while (lastStepNanos - nanos <= 0) {
+            while (lastStepBegunNanos - nanos <= 0) {
                 checkAlive();
                 if (System.nanoTime() - nanos > LONGEST_IDLE.toNanos())
                     throw new RigException(proc + " has not moved for " + LONGEST_IDLE + where());
