@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             ClusterLoop.class,
             ClusterSpeed.class,
             ClusterCatchUp.class,
+            ClusterAsyncLoss.class,
             AckWindow.class,
             SyscallSweep.class,
             PowerCut.class,

@@ -66,6 +66,13 @@ final class BrokerProcess implements AutoCloseable {
             return new Spec(home, data, port, log, environment, all, prefix);
         }
 
+        /** The same broker, run by one more command. */
+        Spec under(String... command) {
+            List<String> all = new ArrayList<>(prefix);
+            all.addAll(List.of(command));
+            return new Spec(home, data, port, log, environment, options, all);
+        }
+
         /** The same broker on another port. */
         Spec at(int otherPort) {
             return new Spec(home, data, otherPort, log, environment, options, prefix);

@@ -5,16 +5,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.UUID;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
 
 /** A disk for each broker that can fill up, hang and lose power: ext4 in a file on XFS, as in {@link PowerCut}. Needs root. */
 final class ClusterDisks {
     private static final long DISK_BYTES = 1L << 30;
+    /** Shows one broker a boot id of its own, which is how it learns that its machine has stopped. */
+    private static final String WITH_BOOT_ID = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
 
     private final Path images;
 
     static void checkMachine() throws InterruptedException {
-        LoopDisk.checkMachine("mkfs.xfs", "mkfs.ext4", "losetup", "fsfreeze", "fallocate");
+        LoopDisk.checkMachine("mkfs.xfs", "mkfs.ext4", "losetup", "fsfreeze", "fallocate", "unshare");
     }
 
     ClusterDisks(Rig rig, List<Node> nodes) throws IOException, InterruptedException {
@@ -30,7 +33,14 @@ final class ClusterDisks {
                 heal(node);
                 LoopDisk.unmount(mount(node));
             });
+            String bootId = newBootId(node).toString();
+            node.spec =
+                    node.spec.under("unshare", "--mount", "--propagation=private", "sh", "-c", WITH_BOOT_ID, bootId);
         }
+    }
+
+    private static Path newBootId(Node node) throws IOException {
+        return Files.writeString(node.spec.log().resolveSibling("boot-id"), UUID.randomUUID() + "\n");
     }
 
     private Path image(Node node) {
@@ -60,7 +70,7 @@ final class ClusterDisks {
         Shell.run("rm", "-f", mount(node).resolve("filler").toString());
     }
 
-    /** Takes from the disks of brokers that were just killed what the kernel had not written yet. */
+    /** Takes from the disks of brokers that were just killed what the kernel had not written yet, and changes their boot ids. */
     void losePower(List<Node> nodes) throws IOException, InterruptedException {
         for (Node node : nodes)
             Shell.mustRun("cp", "--reflink=always", image(node).toString(), image(node) + ".cut");
@@ -68,6 +78,7 @@ final class ClusterDisks {
             LoopDisk.unmount(mount(node));
             Files.move(Path.of(image(node) + ".cut"), image(node), StandardCopyOption.REPLACE_EXISTING);
             LoopDisk.mount(image(node), mount(node));
+            newBootId(node);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.larchmq.bench.hostile.ClusterQuestion;
@@ -154,19 +155,31 @@ final class ClusterProcesses {
         node.process = rig.launchBroker(node.spec.with(seeds.toArray(String[]::new)));
     }
 
+    /** Sends a signal, such as KILL, to brokers at the same moment. */
+    static void signal(String name, List<Node> nodes) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + name));
+        for (Node node : nodes) command.add(Long.toString(node.process.pid()));
+        Shell.mustRun(command.toArray(String[]::new));
+    }
+
     Node awaitLeader() throws InterruptedException {
         return awaitLeader(nodes);
     }
 
     Node awaitLeader(List<Node> among) throws InterruptedException {
-        long until = System.nanoTime() + ELECTION_LIMIT.toNanos();
+        return leaderWithin(ELECTION_LIMIT, among)
+                .orElseThrow(() -> new RigException("no broker serves clients within " + ELECTION_LIMIT));
+    }
+
+    Optional<Node> leaderWithin(Duration limit, List<Node> among) throws InterruptedException {
+        long until = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < until) {
             for (Node node : among) {
-                if (Handshakes.isWelcome(node.host, node.port(), ANSWER_MILLIS)) return node;
+                if (Handshakes.isWelcome(node.host, node.port(), ANSWER_MILLIS)) return Optional.of(node);
             }
             Thread.sleep(50);
         }
-        throw new RigException("no broker serves clients within " + ELECTION_LIMIT);
+        return Optional.empty();
     }
 
     /** What a broker says of the cluster; empty when it does not answer. */

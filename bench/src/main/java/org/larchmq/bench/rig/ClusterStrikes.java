@@ -1,5 +1,7 @@
 package org.larchmq.bench.rig;
 
+import static org.larchmq.bench.rig.ClusterProcesses.signal;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +46,10 @@ record ClusterStrikes(
         } else {
             changes.silenceLeader(harm);
         }
-        if (fault.victims == Victims.LEADER) awaitFailover(fault, faultNanos);
+        if (fault.victims == Victims.LEADER) {
+            awaitFailover(fault, faultNanos);
+            cluster.awaitLeader(cluster.without(victims)); // fails if it was the victim that went on confirming
+        }
         if (fault.victims == Victims.FOLLOWERS) load.awaitNextSteps(); // while the harm lasts
         Thread.sleep(rig.random.nextInt(1_000));
         if (fault.victims == Victims.ALL) startAll(fault);
@@ -144,11 +149,5 @@ record ClusterStrikes(
             }
         }
         if (harm == Harm.FULL) new Ballast(rig, cluster).take();
-    }
-
-    private static void signal(String name, List<Node> nodes) throws InterruptedException {
-        List<String> command = new ArrayList<>(List.of("kill", "-" + name));
-        for (Node node : nodes) command.add(Long.toString(node.process.pid()));
-        Shell.mustRun(command.toArray(String[]::new));
     }
 }
