@@ -63,8 +63,8 @@ public record ClusterSettings(
         }
         boolean isTooSlow = catchUpRateBytes != 0 && catchUpRateBytes < LEAST_CATCH_UP_RATE_BYTES;
         if (isTooSlow || catchUpRateBytes > MOST_CATCH_UP_RATE_BYTES) {
-            throw new IllegalArgumentException("cluster.catchUpRate must be from 8MiB to 1TiB, or 0 for no limit, is "
-                    + catchUpRateBytes + " bytes");
+            throw new IllegalArgumentException(
+                    "cluster.catchUpRate must be from 8MiB to 1TiB, or 0 for no limit, is " + catchUpRateBytes);
         }
     }
 
