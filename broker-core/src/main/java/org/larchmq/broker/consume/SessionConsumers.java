@@ -42,7 +42,7 @@ public final class SessionConsumers {
     private final SelectorTexts.Share selectorTexts;
     private final Map<Integer, Consumer> consumers = new HashMap<>();
     private final Set<Consumer> closed = new LinkedHashSet<>(0);
-    private final Map<Integer, Browser> browsers = new HashMap<>(0);
+    private final Map<Integer, OpenBrowser> browsers = new HashMap<>(0);
 
     /** Consumers that the broker has ended, and whose client has not said yet which messages it has seen. */
     private final Set<Integer> forbidden = new HashSet<>(0);
@@ -56,7 +56,7 @@ public final class SessionConsumers {
         this.output = client.output();
         this.destinations = destinations;
         this.cycle = room.shard.cycle();
-        this.selectorTexts = room.selectorTexts().new Share();
+        this.selectorTexts = room.selectorTexts().new Share(client.user());
     }
 
     /** The consumer with an id; null when there is none. */
@@ -107,9 +107,10 @@ public final class SessionConsumers {
                 throw new ProtocolException(
                         ErrorCode.INVALID_DESTINATION, destination + " cannot be browsed, only queues");
             }
-            browsers.put(
-                    browserId,
-                    new Browser(browserId, output, selector, destination.onlySubscription(), room.dispatcher));
+            Subscription queue = destination.onlySubscription();
+            var browser = new OpenBrowser(output, new Browser(browserId, output, selector, queue, room.dispatcher));
+            browsers.put(browserId, browser);
+            room.topology.holders().add(destination, browser);
             count(1);
             destinations.guard().audit(Permission.BROWSE, destination);
             if (selector != null) selectorTexts.add(browserId, source.selector().length());
@@ -273,19 +274,9 @@ public final class SessionConsumers {
 
     public void browse(int requestId, int browserId, int messages, int bytes) {
         if (messages < 1 || bytes < 1) throw ProtocolException.malformed("a request for nothing");
-        Browser browser = browsers.get(browserId);
-        String whyNot = browser == null || browser.isGone() ? null : whyNot(Permission.BROWSE, browser.destination());
-        if (browser == null) {
-            refuse(requestId, ErrorCode.CONSUMER_UNKNOWN, "the browser is closed");
-        } else if (whyNot != null) {
-            refuse(requestId, ErrorCode.AUTHORIZATION, whyNot);
-        } else if (browser.isGone()) {
-            refuse(requestId, ErrorCode.INVALID_DESTINATION, "the queue was deleted");
-        } else if (browser.browse(messages, bytes) || !output.isWritable()) {
-            output.doneWhenDelivered(requestId);
-        } else {
-            output.answered(requestId, Answer.Fact.END_OF_QUEUE);
-        }
+        OpenBrowser browser = browsers.get(browserId);
+        if (browser == null) refuse(requestId, ErrorCode.CONSUMER_UNKNOWN, "the browser is closed");
+        else browser.browse(requestId, messages, bytes, queue -> whyNot(Permission.BROWSE, queue));
     }
 
     /** The client can be written to again. */
@@ -304,7 +295,6 @@ public final class SessionConsumers {
             String whyNot =
                     whyNot(Permission.CONSUME, consumer.feed().subscription().destination());
             if (whyNot == null) continue;
-            selectorTexts.remove(consumer.id());
             if (detach(consumer) && !consumer.isEmptyHanded()) forbidden.add(consumer.id());
             else forget(consumer);
             output.consumerEnded(consumer.id(), ErrorCode.AUTHORIZATION, whyNot);
@@ -337,8 +327,11 @@ public final class SessionConsumers {
      * The answer also confirms what the consumer has acknowledged.
      */
     public void close(int requestId, int consumerId, long lastSeen) {
-        if (browsers.remove(consumerId) != null) count(-1);
-        selectorTexts.remove(consumerId);
+        if (browsers.containsKey(consumerId)) {
+            room.topology.holders().remove(browsers.remove(consumerId));
+            selectorTexts.remove(consumerId);
+            count(-1);
+        }
         Consumer consumer = find(consumerId);
         boolean wasForbidden = forbidden.remove(consumerId);
         if (consumer == null || consumer.isClosed() && !wasForbidden) {
@@ -356,14 +349,19 @@ public final class SessionConsumers {
         cycle.schedule();
     }
 
-    /** Forgets closed consumers that hold nothing any more. */
+    /** Forgets closed consumers that hold nothing any more, or only messages that were deleted. */
     public void forgetEmptyHanded() {
-        if (!closed.isEmpty()) closed.removeIf(each -> each.isEmptyHanded() && consumers.remove(each.id(), each));
+        if (!closed.isEmpty()) closed.removeIf(each -> each.hasNothingToSettle() && release(each));
     }
 
     private void forget(Consumer consumer) {
-        consumers.remove(consumer.id());
-        closed.remove(consumer);
+        if (release(consumer)) closed.remove(consumer);
+    }
+
+    private boolean release(Consumer consumer) {
+        selectorTexts.remove(consumer.id());
+        consumer.forgotten();
+        return consumers.remove(consumer.id(), consumer);
     }
 
     public void unsubscribe(int requestId, String name) {
@@ -384,6 +382,7 @@ public final class SessionConsumers {
         consumers.clear();
         closed.clear();
         count(-counted);
+        browsers.values().forEach(room.topology.holders()::remove);
         browsers.clear();
         selectorTexts.removeAll();
     }
@@ -394,6 +393,7 @@ public final class SessionConsumers {
         feed.returnsOwed();
         room.owed.add(() -> {
             room.redeliveries.giveBackAll(consumer);
+            consumer.forgotten();
             feed.returnsDone();
         });
     }

@@ -125,11 +125,6 @@ public final class Browser {
         this.dispatcher = dispatcher;
     }
 
-    /** Whether the queue was deleted: then there is nothing to look at. */
-    public boolean isGone() {
-        return queue.isGone();
-    }
-
     /** Begins where another one has ended. To be called before {@link #browse}. */
     public void beginAt(Position position) {
         from = position;

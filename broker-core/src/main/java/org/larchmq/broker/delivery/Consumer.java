@@ -25,6 +25,7 @@ public final class Consumer implements Taker {
     /** Those with the same selector; null without one. */
     private Pickers pickers;
 
+    private LeavingConsumers leaving; // null while it is open
     private Client client;
     private long creditMessages;
     private long creditBytes;
@@ -144,6 +145,20 @@ public final class Consumer implements Taker {
     /** Whether it holds nothing. */
     public boolean isEmptyHanded() {
         return held.size() == 0;
+    }
+
+    /** Whether it holds nothing, or only messages of a subscription that was deleted. */
+    public boolean hasNothingToSettle() {
+        return isEmptyHanded() || feed != null && feed.subscription().isGone();
+    }
+
+    void leavesThrough(LeavingConsumers line) {
+        leaving = line;
+    }
+
+    /** Lets the subscription drop this closed consumer, whose session does not count it any more. */
+    public void forgotten() {
+        leaving.dropSome();
     }
 
     /** Whether it gets no more messages; what it holds can still be settled. */

@@ -11,13 +11,19 @@ final class LeavingConsumers {
 
     /** Keeps a consumer if it holds messages, and drops some that no longer do. */
     void add(Consumer consumer) {
+        dropSome();
+        consumer.leavesThrough(this);
+        if (!consumer.hasNothingToSettle()) line.add(consumer);
+    }
+
+    /** Drops some consumers that hold nothing any more, and all when none holds anything. */
+    void dropSome() {
         for (int i = 0; i < HOLDERS_PASSED && holdAny(); i++) line.add(line.poll());
-        if (!consumer.isEmptyHanded()) line.add(consumer);
     }
 
     /** Whether any of them holds a message. Drops those before the first that does. */
     boolean holdAny() {
-        while (!line.isEmpty() && line.peek().isEmptyHanded()) line.poll();
+        while (!line.isEmpty() && line.peek().hasNothingToSettle()) line.poll();
         return !line.isEmpty();
     }
 

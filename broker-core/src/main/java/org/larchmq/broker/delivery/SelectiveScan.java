@@ -43,10 +43,8 @@ final class SelectiveScan {
     private final Companions companions;
     private final TagIndexes tags;
     private int consumers;
-    /** The consumer whose turn it is, and those with the same selector. */
-    private Consumer asking;
-
-    private Pickers pickers;
+    private Consumer asking; // whose turn it is; null between turns, so that no closed consumer is kept
+    private Pickers pickers; // those with its selector
     private int budget;
     private int share;
     private int left;
@@ -127,9 +125,9 @@ final class SelectiveScan {
 
     /** Hands out at most {@code most} to this consumer, and what others find on the way; returns how many in all. */
     int deliver(Consumer consumer, int most) {
+        if (consumer.pickers().isWaiting(feed)) return 0;
         asking = consumer;
         pickers = consumer.pickers();
-        if (pickers.isWaiting(feed)) return 0;
         delivered = 0;
         wanted = most;
         left = Math.min(share, budget);
@@ -144,6 +142,8 @@ final class SelectiveScan {
             if (!look(lane) && !pickers.isAtLimit(feed)) break; // their keys may make room
         }
         companions.clear();
+        asking = null;
+        pickers = null;
         budget += Math.max(0, left);
         return delivered;
     }

@@ -231,6 +231,7 @@ public final class OpenSession implements BrokerSession {
     public void deleteDestination(int requestId, int destination) {
         long before = begin();
         destinations.delete(requestId, destination);
+        consumers.forgetEmptyHanded();
         end(before);
     }
 

@@ -3,7 +3,7 @@ package org.larchmq.broker.guard;
 /** The kinds of objects that {@link ObjectMemory} counts, with an estimate of the heap that one of each takes. */
 public enum OpenObject {
     PRODUCER("sending sessions", 160),
-    DESTINATION("opened destinations", 128),
+    DESTINATION("opened destinations", 160),
     /** The estimate includes a subscription that ends with the consumer. */
     CONSUMER("consumers and browsers", 2048),
     HALF_GROUP("groups of half messages", 384),

@@ -111,7 +111,7 @@ public final class Budgets {
                 rooms.consumers().selectorTexts().all(),
                 SelectorTexts.LIMIT_OF_ALL,
                 "characters",
-                "a connection 1/10 of it"));
+                "a connection 1/10 and a user 1/2 of it"));
         all.add(rooms.guard().objectBudget());
     }
 

@@ -21,12 +21,17 @@ public final class DestinationRemoval {
     private final Journal journal;
     private final Dispatcher dispatcher;
     private final Set<SessionDestinations> sessions = new HashSet<>();
+    private final Holders holders = new Holders();
 
     public DestinationRemoval(DestinationPolicy policy, ShardState state, Journal journal, Dispatcher dispatcher) {
         this.policy = policy;
         this.state = state;
         this.journal = journal;
         this.dispatcher = dispatcher;
+    }
+
+    Holders holders() {
+        return holders;
     }
 
     /** A session may open destinations, and keep others from deleting them. */
@@ -104,5 +109,6 @@ public final class DestinationRemoval {
     /** Deletes a destination with its messages; the caller has checked that it may be deleted. */
     public void delete(Destination destination) {
         journal.append(new DestinationDeleted(destination.id()));
+        holders.deleted(destination);
     }
 }

@@ -33,18 +33,30 @@ public final class SessionDestinations {
     public static final String GONE =
             "the destination does not exist any more: it was deleted, or it is a temporary one whose connection has ended";
 
-    private static final int FEW = 64;
-
     private final Client client;
     private final SessionGuard guard;
     private final Topology topology;
     private final ShardState state;
     private final CommitCycle cycle;
-    private final Map<Integer, SessionGuard.SendPermit> opened = new HashMap<>(4);
+    private final Map<Integer, Handle> opened = new HashMap<>(4);
     private final Set<Destination> temporary = new LinkedHashSet<>(0);
-    private int openedBeforeLookingForGone = FEW;
     private Destination lastOpened;
     private SessionGuard.SendPermit lastPermit;
+
+    private final class Handle extends Holders.Holder {
+        private final SessionGuard.SendPermit permit;
+
+        Handle(SessionGuard.SendPermit permit) {
+            this.permit = permit;
+        }
+
+        @Override
+        protected void letGo() {
+            opened.remove(permit.destination().id());
+            lastOpened = null;
+            lastPermit = null;
+        }
+    }
 
     SessionDestinations(Client client, SessionGuard guard, Topology topology, ShardState state, CommitCycle cycle) {
         this.client = client;
@@ -58,7 +70,8 @@ public final class SessionDestinations {
     /** The destination that the session has opened under a number; null when it has not, or there is none any more. */
     public Destination find(int number) {
         if (lastOpened == null || lastOpened.id() != number) {
-            lastPermit = opened.get(number);
+            Handle handle = opened.get(number);
+            lastPermit = handle == null ? null : handle.permit;
             lastOpened = lastPermit == null ? null : lastPermit.destination();
         }
         return lastOpened != null && state.destination(number) == lastOpened ? lastOpened : null;
@@ -66,7 +79,7 @@ public final class SessionDestinations {
 
     /** Checks a message against permissions and limits. Returns why it is refused; null when it is taken. */
     public Answer.Refused admit(Destination found, MessageRef message) {
-        return (found == lastOpened ? lastPermit : opened.get(found.id())).admit(message);
+        return (found == lastOpened ? lastPermit : opened.get(found.id()).permit).admit(message);
     }
 
     /** Checks what the session does. */
@@ -165,10 +178,10 @@ public final class SessionDestinations {
     }
 
     private void remember(Destination destination) {
-        opened.put(destination.id(), guard.permitFor(destination, owns(destination)));
-        if (opened.size() < openedBeforeLookingForGone) return;
-        opened.keySet().removeIf(number -> state.destination(number) == null);
-        openedBeforeLookingForGone = Math.max(FEW, 2 * opened.size());
+        if (opened.containsKey(destination.id())) return;
+        Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
+        opened.put(destination.id(), handle);
+        topology.holders().add(destination, handle);
     }
 
     private void refuse(int requestId, ErrorCode code, String why) {
@@ -224,6 +237,7 @@ public final class SessionDestinations {
             topology.temporaries().delete(destination, client);
         guard.count(UserLimit.DESTINATIONS, -temporary.size());
         temporary.clear();
+        opened.values().forEach(topology.holders()::remove);
         topology.removal().left(this);
     }
 

@@ -26,12 +26,14 @@ final class TemporaryDestinations {
     private final BrokerSettings.Limits limits;
     private final ShardState state;
     private final Destinations destinations;
+    private final Holders holders;
     private final Map<String, Integer> ofUser = new HashMap<>();
 
-    TemporaryDestinations(BrokerSettings.Limits limits, ShardState state, Destinations destinations) {
+    TemporaryDestinations(BrokerSettings.Limits limits, ShardState state, Destinations destinations, Holders holders) {
         this.limits = limits;
         this.state = state;
         this.destinations = destinations;
+        this.holders = holders;
     }
 
     /** Makes a new one. @param has how many the client has already. @throws ProtocolException LIMIT_REACHED */
@@ -91,5 +93,6 @@ final class TemporaryDestinations {
     void delete(Destination destination, Client client) {
         ofUser.computeIfPresent(client.user(), (user, count) -> count == 1 ? null : count - 1);
         state.deleteTemporary(destination);
+        holders.deleted(destination);
     }
 }

@@ -25,7 +25,7 @@ public final class Topology {
             TopicSubscriptions subscriptions,
             Dispatcher dispatcher) {
         this.destinations = destinations;
-        this.temporaries = new TemporaryDestinations(settings.limits(), state, destinations);
+        this.temporaries = new TemporaryDestinations(settings.limits(), state, destinations, removal.holders());
         this.removal = removal;
         this.subscriptions = subscriptions;
         this.dispatcher = dispatcher;
@@ -47,6 +47,10 @@ public final class Topology {
 
     public TopicSubscriptions subscriptions() {
         return subscriptions;
+    }
+
+    public Holders holders() {
+        return removal.holders();
     }
 
     TemporaryDestinations temporaries() {

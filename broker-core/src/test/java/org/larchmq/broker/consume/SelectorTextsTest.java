@@ -12,7 +12,7 @@ class SelectorTextsTest {
     private static final int OF_A_SESSION = (int) SelectorTexts.LIMIT_OF_A_SESSION;
 
     private final SelectorTexts texts = new SelectorTexts();
-    private final SelectorTexts.Share share = texts.new Share();
+    private final SelectorTexts.Share share = texts.new Share("");
 
     private static void assertTooMuch(SelectorTexts.Share share, int more, String whose) {
         assertThatThrownBy(() -> share.check(more))
@@ -32,7 +32,7 @@ class SelectorTextsTest {
 
     @Test
     void allSessionsTogetherHaveALimitToo() {
-        for (int i = 0; i < SelectorTexts.LIMIT_OF_ALL / OF_A_SESSION; i++) texts.new Share().add(1, OF_A_SESSION);
+        for (int i = 0; i < SelectorTexts.LIMIT_OF_ALL / OF_A_SESSION; i++) texts.new Share("").add(1, OF_A_SESSION);
         assertTooMuch(share, 1, "all consumers of the broker");
     }
 

@@ -1,0 +1,49 @@
+package org.larchmq.broker.topology;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.larchmq.broker.state.Destination;
+
+/**
+ * Makes the objects of sessions let go of a destination when it is deleted, because no limit counts its memory from then on.
+ * The holders of a destination are a linked list, which unlike a hash table shrinks when they leave. Shard thread only.
+ */
+public final class Holders {
+    private final Map<Destination, Holder> first = new HashMap<>();
+
+    /** An object that refers to one destination and can outlive it. */
+    public abstract static class Holder {
+        private Destination held; // null while it is in no list
+        private Holder previous;
+        private Holder next;
+
+        /** Drops every reference that leads to the deleted destination. */
+        protected abstract void letGo();
+    }
+
+    /** Call once for a holder, and call {@link #remove} when it is closed. */
+    public void add(Destination destination, Holder holder) {
+        holder.held = destination;
+        holder.next = first.put(destination, holder);
+        if (holder.next != null) holder.next.previous = holder;
+    }
+
+    /** Does nothing when the holder has let go already. */
+    public void remove(Holder holder) {
+        if (holder.held == null) return;
+        if (holder.next != null) holder.next.previous = holder.previous;
+        if (holder.previous != null) holder.previous.next = holder.next;
+        else if (holder.next != null) first.put(holder.held, holder.next);
+        else first.remove(holder.held);
+        holder.held = null;
+        holder.previous = null;
+        holder.next = null;
+    }
+
+    void deleted(Destination destination) {
+        for (Holder holder = first.get(destination); holder != null; holder = first.get(destination)) {
+            remove(holder);
+            holder.letGo();
+        }
+    }
+}
