@@ -1,15 +1,14 @@
 package org.larchmq.server.http;
 
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Request;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.server.monitor.AdminError;
 
 /**
- * Bounds the requests that are under way, and with them the memory of bodies and answers. Nobody gets more than half, and
- * lower roles together leave room for higher ones. Any thread.
+ * Bounds the requests that are under way, and with them the memory of bodies and answers. Nobody gets more than half,
+ * lower roles together leave room for higher ones, and each {@link Bound} leaves room for further callers. Any thread.
  */
 final class Places {
     private static final int ALL = 32;
@@ -18,22 +17,10 @@ final class Places {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration PATIENCE_BEYOND_SHARE = Duration.ofMillis(500);
 
-    private final Bound all = new Bound(ALL, "other requests");
+    private final Bound all = new Bound(ALL, "requests");
     private final Bound belowAdmin = new Bound(BELOW_ADMIN, "requests of users without the role 'admin'");
     private final Bound withoutRole = new Bound(WITHOUT_ROLE, "requests of users without a console role");
     private final Shares shares = new Shares(PATIENCE_BEYOND_SHARE);
-
-    private record Bound(Semaphore free, String whenFull) {
-        Bound(int most, String what) {
-            this(new Semaphore(most, true), most + " " + what + " are under way");
-        }
-
-        void enter(Request request, long deadlineNanos) throws InterruptedException {
-            if (!free.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS))
-                throw AdminError.TOO_MANY.because(whenFull, "try again in a moment");
-            Request.addCompletionListener(request, failure -> free.release());
-        }
-    }
 
     /**
      * Takes any of the places until the answer is written or the connection has ended.
@@ -55,8 +42,14 @@ final class Places {
         Request.addCompletionListener(request, failure -> shares.leave(who));
         long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
         // the narrowest bound first, so that a waiting request holds nothing that a higher role needs
-        if (role == ConsoleRole.NONE) withoutRole.enter(request, deadlineNanos);
-        if (role != ConsoleRole.ADMIN) belowAdmin.enter(request, deadlineNanos);
-        all.enter(request, deadlineNanos);
+        if (role == ConsoleRole.NONE) enter(withoutRole, request, who, deadlineNanos);
+        if (role != ConsoleRole.ADMIN) enter(belowAdmin, request, who, deadlineNanos);
+        enter(all, request, who, deadlineNanos);
+    }
+
+    private static void enter(Bound bound, Request request, String who, long deadlineNanos)
+            throws InterruptedException {
+        bound.enter(who, deadlineNanos);
+        Request.addCompletionListener(request, failure -> bound.leave(who));
     }
 }

@@ -126,6 +126,19 @@ class CrowdTest {
     }
 
     @Test
+    void twoUsersWithoutARoleLeaveRoomForAThird() throws IOException {
+        AdminClient shop = broker.addUser("shop");
+        holdPlaces();
+        assertThat(whoami(shop.token())).isEqualTo(200);
+    }
+
+    @Test
+    void twoAdministratorsLeaveRoomForTheOwner() throws IOException {
+        holdPlaces("admin");
+        assertThat(whoami(broker.owner)).isEqualTo(200);
+    }
+
+    @Test
     void operatorsLeaveRoomForAdministrators() throws IOException {
         AdminClient ann = broker.addUser("ann", "admin");
         holdPlaces("operator");
