@@ -24,7 +24,7 @@ public final class BranchHoldings {
     private final AckList logged = new AckList();
     private final List<Settling.Received> soft = new ArrayList<>(0);
     /** What each consumer has received last. */
-    private final Map<Consumer, Settling.Received> last = new LinkedHashMap<>(2);
+    private final Map<Consumer.Identity, Settling.Received> last = new LinkedHashMap<>(2);
 
     /** Made at a stop, which asks about every message in memory; null before. */
     private Set<Settling.Received> softIndex;
@@ -130,7 +130,7 @@ public final class BranchHoldings {
                     message.subscription(), message.priority(), message.queueOffset(), message.inMemory());
         }
         while (!last.isEmpty()) {
-            Map.Entry<Consumer, Settling.Received> next =
+            Map.Entry<Consumer.Identity, Settling.Received> next =
                     last.entrySet().iterator().next();
             Settling.Received message = next.getValue();
             redeliveries.attemptFailed(message.place(), Redeliveries.Attempt.OF_A_BRANCH);

@@ -25,6 +25,7 @@ public final class Consumer implements Taker {
     /** Those with the same selector; null without one. */
     private Pickers pickers;
 
+    private final Identity identity = new Identity();
     private LeavingConsumers leaving; // null while it is open
     private Client client;
     private long creditMessages;
@@ -150,6 +151,13 @@ public final class Consumer implements Taker {
     /** Whether it holds nothing, or only messages of a subscription that was deleted. */
     public boolean hasNothingToSettle() {
         return isEmptyHanded() || feed != null && feed.subscription().isGone();
+    }
+
+    /** Tells consumers apart without keeping them, and their selectors, in memory. */
+    static final class Identity {}
+
+    Identity identity() {
+        return identity;
     }
 
     void leavesThrough(LeavingConsumers line) {

@@ -105,7 +105,7 @@ public final class Settling {
     }
 
     /** Adds the last message of each consumer. To be called before they let go of them. */
-    void addLastOfEach(Map<Consumer, Received> last) {
+    void addLastOfEach(Map<Consumer.Identity, Received> last) {
         for (Release release : releases) {
             HeldMessages held = release.consumer.held();
             long sequence = release.toSequence - 1;
@@ -114,7 +114,7 @@ public final class Settling {
             Subscription subscription = release.consumer.feed().subscription();
             Received message = new Received(
                     subscription, held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
-            last.put(release.consumer, message);
+            last.put(release.consumer.identity(), message);
         }
     }
 

@@ -104,9 +104,9 @@ class SettlingTest {
         settling.acknowledge(ordering, 1, 2);
         settling.acknowledge(paying, 1, 1);
         settling.acknowledge(ordering, 3, 5);
-        Map<Consumer, Settling.Received> last = new LinkedHashMap<>();
+        Map<Consumer.Identity, Settling.Received> last = new LinkedHashMap<>();
         settling.addLastOfEach(last);
-        assertThat(last.get(ordering)).isEqualTo(new Settling.Received(orders, 4, 2, false));
-        assertThat(last.get(paying)).isEqualTo(new Settling.Received(bills, 4, 0, true));
+        assertThat(last.get(ordering.identity())).isEqualTo(new Settling.Received(orders, 4, 2, false));
+        assertThat(last.get(paying.identity())).isEqualTo(new Settling.Received(bills, 4, 0, true));
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.broker.shard;
 
+import org.larchmq.message.BranchId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -71,6 +72,20 @@ class SelectorSharesTest {
         assertThat(broker.used(BUDGET)).isEqualTo(SHORT.length());
         broker.answer(then -> client.acknowledge(true, then, new long[] {1, 1, 1}));
         assertThat(broker.used(BUDGET)).isZero();
+    }
+
+    @Test
+    void aBranchKeepsNoClosedConsumerAndStillGivesItsMessageBack() {
+        SimulatedClient client = withClosedConsumersThatHoldMessages(1);
+        BranchId branch = new BranchId(5, new byte[] {1}, new byte[] {2});
+        broker.answer(then -> client.startBranch(branch, false, 1, 0, then));
+        broker.answer(then -> client.endBranch(branch, false, List.of(), List.of(), then, new long[] {1, 1, 1}));
+        assertThat(broker.used(BUDGET)).isZero();
+        assertThat(ObjectCount.from(broker.shard).get(Consumer.class.getName())).isNull();
+        broker.answer(then -> client.rollbackBranch(branch, then));
+        consume(client, SHORT);
+        broker.advance(10_000);
+        assertThat(client.deliveries).hasSize(2);
     }
 
     @ParameterizedTest
