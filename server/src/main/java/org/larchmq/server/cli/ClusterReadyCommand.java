@@ -6,6 +6,7 @@ import org.larchmq.server.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -22,9 +23,13 @@ final class ClusterReadyCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Option(names = "--voting", description = "Also require that the broker votes, and so counts for the majority.")
+    private boolean mustVote;
+
     @Override
     public Integer call() throws IOException {
-        target.checkInStep();
+        if (mustVote) target.checkVoting();
+        else target.checkInStep();
         String address = target.address();
         String summary = "The broker at " + address + " is in step.";
         output.printDone(spec.commandLine().getOut(), Json.of("summary", summary, "broker", address, "inStep", true));

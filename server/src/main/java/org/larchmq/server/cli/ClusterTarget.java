@@ -82,7 +82,25 @@ final class ClusterTarget {
      */
     ClusterReport checkInStep() throws IOException {
         String address = address();
-        String id = status(address).brokers().get(0).get("id"); // a broker names itself first
+        return checkInStep(address, idAt(address));
+    }
+
+    /** @throws CommandException unless the named broker is in step and votes */
+    void checkVoting() throws IOException {
+        String address = address();
+        String id = idAt(address);
+        if (checkInStep(address, id).broker(id).filter(ClusterReport::votes).isPresent()) return;
+        throw new CommandException(
+                ExitCodes.FAILED,
+                "the broker at " + address + " is in step, but does not vote. Remedy: if it takes the place of a"
+                        + " replica whose disk is lost, run 'larchmq cluster replace'");
+    }
+
+    private String idAt(String address) throws IOException {
+        return status(address).brokers().get(0).get("id"); // a broker names itself first
+    }
+
+    private ClusterReport checkInStep(String address, String id) throws IOException {
         ClusterReport report = report(address);
         if (report.broker(id).filter(ClusterReport::isInStep).isPresent()) return report;
         throw new CommandException(
@@ -103,8 +121,12 @@ final class ClusterTarget {
     }
 
     private static String addressIn(Path directory) throws IOException {
-        BrokerTarget.in(directory); // says when none is running there
-        return addressOf(directory);
+        boolean hasStarted = BrokerTarget.in(directory).ready(); // says when none is running there
+        if (hasStarted || Files.exists(directory.resolve(Directory.ADDRESS))) return addressOf(directory);
+        throw new CommandException(
+                ExitCodes.FAILED,
+                "the broker on " + directory + " is starting, and belongs to no cluster yet. Remedy: wait; its log"
+                        + " tells what is missing");
     }
 
     /** @throws CommandException when the broker of the directory belongs to no cluster */

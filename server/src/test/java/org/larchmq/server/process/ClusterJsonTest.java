@@ -44,6 +44,13 @@ class ClusterJsonTest {
     }
 
     @Test
+    void aStartingBrokerIsNotSaidToStandAlone(@TempDir Path directory) throws Exception {
+        RunningBroker.here("127.0.0.1", 5680, "secret").starting().write(directory);
+        assertThat(TestBrokers.runHere("cluster", "ready", "--data=" + directory))
+                .contains("is starting");
+    }
+
+    @Test
     void everyCommandAnswersWithOneObject(@TempDir Path directory) throws Exception {
         try (TestBrokers brokers = new TestBrokers(directory)) {
             brokers.startThree();
@@ -71,9 +78,15 @@ class ClusterJsonTest {
                     .contains("no new broker is there");
             Broker added = brokers.add("added");
             brokers.start(added, "--port", "0", seed);
+            String said = "not in step";
+            for (int tries = 0; tries < 60 && said.contains("not in step"); tries++) {
+                said = brokers.run("cluster", "ready", "--voting", "--seed=" + added.seed);
+            }
+            assertThat(said).startsWith("exit code 1\n").contains("does not vote");
             assertThat(done("replace", third.seed, added.seed, seed))
                     .containsEntry("broker", added.seed)
                     .containsKeys("removedId", "id");
+            assertThat(done("ready", "--voting", "--seed=" + added.seed)).containsEntry("inStep", true);
             assertThat(done("remove", second.seed, seed))
                     .containsEntry("replicas", 2L)
                     .containsEntry("wanted", 3L)
