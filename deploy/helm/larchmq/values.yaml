@@ -4,7 +4,7 @@
 image: larchmq:0.1.0-SNAPSHOT
 imagePullSecrets: []
 
-# 3 or 5; 1 to try it out.
+# 3 or 5; 1 to try it out. Read docs/kubernetes.md before you change it for a cluster that exists.
 replicas: 3
 
 # Whether the first pod makes the cluster. Set it for the first installation, and take it back afterwards.

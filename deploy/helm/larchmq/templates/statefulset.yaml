@@ -14,6 +14,8 @@ spec:
   replicas: {{ .Values.replicas }}
   # No broker is ready without a majority, so all start together. Updates still go one by one.
   podManagementPolicy: Parallel
+  # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
+  minReadySeconds: 30
   selector:
     matchLabels: {{- include "larchmq.labels" . | nindent 6 }}
   template:
@@ -29,6 +31,7 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
+        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
@@ -81,13 +84,14 @@ spec:
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
-          # Ready means in step, so that neither an update nor an eviction takes the next broker too early.
+          # Ready means in step and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a broker that cannot go on ends its process.
           readinessProbe:
             exec:
-              command: [larchmq, cluster, ready, --data=/var/lib/larchmq/data]
+              command: [larchmq, cluster, ready, --voting, --data=/var/lib/larchmq/data]
             periodSeconds: 15
-            timeoutSeconds: 14
+            # The probe starts a JVM. If a busy node makes it time out, a healthy broker leaves the service for clients.
+            timeoutSeconds: 60
             failureThreshold: 2
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
