@@ -1,6 +1,5 @@
 package org.larchmq.broker.shard;
 
-import org.larchmq.message.BranchId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.consume.SelectorTexts;
 import org.larchmq.broker.delivery.Consumer;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.io.SimulatedClock;
