@@ -30,6 +30,8 @@ final class TlsAttacker implements Callable<Integer> {
     private static final int HALF_OPEN = 1_000;
     /** Shorter than the time that the broker gives a handshake, so that all of them are open together. */
     private static final Duration TURN = Duration.ofSeconds(8);
+    /** What the broker does when 1,000 connections close belongs to the attack, and not to the rest after it. */
+    private static final Duration CLOSING = Duration.ofMillis(1_500);
 
     @Spec
     private CommandSpec spec;
@@ -52,14 +54,16 @@ final class TlsAttacker implements Callable<Integer> {
         for (int turn = 0; turn < turns; turn++) {
             Thread.sleep(TURN.toMillis());
             out.println(RESTED);
-            out.println(attack(tls));
+            String attacked = attack(tls);
+            Thread.sleep(CLOSING.toMillis());
+            out.println(attacked);
         }
         if (allUpdates == 0) throw new IOException("no key update was sent, because every handshake has failed");
         return 0;
     }
 
     private String attack(SSLContext tls) throws IOException {
-        long endNanos = System.nanoTime() + TURN.toNanos();
+        long endNanos = System.nanoTime() + TURN.minus(CLOSING).toNanos();
         SSLEngine engine = tls.createSSLEngine();
         engine.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
