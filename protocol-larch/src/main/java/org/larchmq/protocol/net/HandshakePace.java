@@ -21,8 +21,13 @@ final class HandshakePace {
     /** The allowance that logins can save up. */
     static final int LARGEST_ALLOWANCE = 256;
 
-    /** What has shown that a handshake was worth its time. */
+    /** Ticks until an address earns its next handshake by time after {@link Use#ABUSED}: a second. */
+    static final int TICKS_AFTER_ABUSE = 20;
+
+    /** What has shown whether a handshake was worth its time. */
     enum Use {
+        /** The connection was cut off for a flood that no honest client sends. */
+        ABUSED(0),
         /** A broker of a cluster has sent the client on, without knowing who it is. */
         SENT_ON(1),
         LOGGED_IN(2);
@@ -42,6 +47,13 @@ final class HandshakePace {
         final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
         int allowance = FREE;
+        int pausedTicks;
+
+        void tick() {
+            if (pausedTicks > 0) pausedTicks--;
+            if (allowance > FREE) allowance--;
+            else if (allowance < FREE && pausedTicks == 0) earn();
+        }
 
         void earn() {
             if (waiting.isEmpty()) allowance = Math.min(LARGEST_ALLOWANCE, allowance + 1);
@@ -72,6 +84,8 @@ final class HandshakePace {
 
     synchronized void used(InetAddress address, Use use) {
         Account account = accountOf(address);
+        // a pause is never prolonged, since honest clients may share the address
+        if (use == Use.ABUSED && account.pausedTicks == 0) account.pausedTicks = TICKS_AFTER_ABUSE;
         for (int i = 0; i < use.earnedHandshakes; i++) account.earn();
     }
 
@@ -79,8 +93,7 @@ final class HandshakePace {
     synchronized int tick() {
         int waiting = 0;
         for (Account account : accounts.values()) {
-            if (account.allowance < FREE) account.earn();
-            else if (account.allowance > FREE) account.allowance--;
+            account.tick();
             waiting += account.waiting.size();
         }
         accounts.values().removeIf(account -> account.allowance == FREE);

@@ -109,7 +109,8 @@ final class MeteredSslHandler extends SslHandler {
             bytesWithoutData = 0;
         }
         bytesWithoutData += bytes;
-        if (bytesWithoutData > BYTES_PER_WINDOW)
-            throw new SSLException("the client sends too many records without data, such as key updates");
+        if (bytesWithoutData <= BYTES_PER_WINDOW) return;
+        used(HandshakePace.Use.ABUSED);
+        throw new SSLException("the client sends too many records without data, such as key updates");
     }
 }

@@ -36,6 +36,21 @@ class HandshakePaceTest {
     }
 
     @Test
+    void endlessAbuseLeavesOneHandshakeASecondAndWhatLoginsEarn() {
+        arrive(1_000);
+        for (int i = 0; i < 3 * HandshakePace.TICKS_AFTER_ABUSE; i++) {
+            pace.used(here, Use.ABUSED);
+            pace.tick();
+        }
+        assertThat(begun).hasSize(FREE + 3);
+
+        pace.used(here, Use.ABUSED);
+        pace.used(here, Use.LOGGED_IN);
+
+        assertThat(begun).hasSize(FREE + 3 + 2);
+    }
+
+    @Test
     void anotherAddressDoesNotWaitForAFlood() throws UnknownHostException {
         arrive(1_000);
 
