@@ -32,6 +32,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code larchmq send} and {@code larchmq receive}: a JMS client like any other, for shells and for trying a connection out. */
 final class ClientCommands {
+    private static final String LOCAL_URL = "tcp://127.0.0.1:5680";
+
     private ClientCommands() {}
 
     private abstract static class Connected implements Callable<Integer> {
@@ -44,8 +46,9 @@ final class ClientCommands {
         @Option(
                 names = "--url",
                 paramLabel = "URL",
-                description = "The broker's messaging address; tcp://127.0.0.1:5680 if not given.")
-        private String url = "tcp://127.0.0.1:5680";
+                description =
+                        "The broker's messaging address; " + LOCAL_URL + " if not given and no context is current.")
+        private String url;
 
         @Option(
                 names = "--user",
@@ -70,17 +73,35 @@ final class ClientCommands {
         }
 
         private JMSContext connect() throws IOException, NamingException {
+            if (directory != null && (url != null || user != null)) {
+                throw new CommandException(
+                        ExitCodes.USAGE,
+                        "--data names a broker and logs in as its owner, so --url and --user would be ignored. Remedy:"
+                                + " give either --data or those");
+            }
             RunningBroker local = directory == null ? null : BrokerTarget.in(directory);
             var environment = Map.of(
                     Context.INITIAL_CONTEXT_FACTORY,
                     "org.larchmq.jms.LarchInitialContextFactory",
                     Context.PROVIDER_URL,
-                    local == null ? url : local.address());
+                    local == null ? urlOrDefault() : local.address());
             var factory =
                     (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
             if (local != null) return connectAsOwner(factory, local);
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
+        }
+
+        /** Other commands go to the current context, so the default would surprise with another broker. */
+        private String urlOrDefault() throws IOException {
+            if (url != null) return url;
+            String context = Contexts.load().current();
+            if (context.isEmpty()) return LOCAL_URL;
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "'" + spec.name() + "' is a JMS client, and the current context '" + context
+                            + "' has only an address for administration. Remedy: give the broker's messaging address"
+                            + " with --url, or its directory with --data");
         }
 
         /** A follower sends its clients on to the leader, which has a secret of its own. */

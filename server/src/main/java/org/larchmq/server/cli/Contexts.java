@@ -100,6 +100,11 @@ final class Contexts {
         PrivateFile.write(file, Json.indented(all) + "\n");
     }
 
+    /** Returns the name of the current context; empty when there is none. */
+    String current() {
+        return current;
+    }
+
     List<Map<String, Object>> rows() {
         return byName.keySet().stream()
                 .map(name -> Json.of(

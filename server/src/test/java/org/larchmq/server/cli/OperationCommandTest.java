@@ -90,6 +90,22 @@ class OperationCommandTest {
     }
 
     @Test
+    void sendAndReceiveDoNotTurnToThisMachineWhileAnotherBrokerIsTheCurrentOne() throws IOException {
+        Files.writeString(
+                broker.data.resolve("contexts.json"),
+                Json.text(Json.of("shop", Json.of("url", "https://shop.example:5681", "current", true))));
+
+        for (Ran ran :
+                List.of(AdministeredBroker.run("send", "orders", "x"), AdministeredBroker.run("receive", "orders"))) {
+            assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
+            assertThat(ran.err()).contains("context 'shop'", "--url");
+        }
+        assertThat(AdministeredBroker.run("send", "orders", "x", "--url", "tcp://127.0.0.1:" + broker.port())
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void oddNamesWorkEverywhere() throws IOException {
         for (String name : List.of(
                 "a/b",
