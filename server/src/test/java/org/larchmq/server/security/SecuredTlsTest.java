@@ -3,7 +3,9 @@ package org.larchmq.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -14,6 +16,10 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -110,30 +116,53 @@ class SecuredTlsTest {
 
     @Test
     void openConnectionsGoOnWhileNewOnesGetTheNewCertificate() throws Exception {
-        List<JMSContext> senders =
+        List<JMSContext> clients =
                 Stream.generate(SecuredTlsTest::alice).limit(SENDERS).toList();
-        long longestNanos = 0;
+        ExecutorService threads = Executors.newFixedThreadPool(SENDERS);
+        AtomicBoolean isOver = new AtomicBoolean();
         try {
-            for (int change = 1; change <= Integer.getInteger("larchmq.certificates", 1); change++) {
-                TlsFiles next = certificates.get(change % 2);
-                X509Certificate expected = new CurrentTls(next).read().certificate();
-                show(next);
-                long began = System.nanoTime();
-                SecuredBroker.await(() -> {
-                    try (SSLSocket fresh = socket()) {
-                        boolean isNew =
-                                fresh.getSession().getPeerCertificates()[0].equals(expected);
-                        for (JMSContext sender : senders)
-                            sender.createProducer().send(sender.createTopic("news"), "x");
-                        return isNew;
-                    }
-                });
-                longestNanos = Math.max(longestNanos, System.nanoTime() - began);
-            }
+            List<Future<Long>> senders = clients.stream()
+                    .map(client -> threads.submit(() -> sendAndReceive(client, isOver)))
+                    .toList();
+            long longestNanos = 0;
+            for (int change = 1; change <= Integer.getInteger("larchmq.certificates", 1); change++)
+                longestNanos = Math.max(longestNanos, nanosUntilShown(certificates.get(change % 2)));
+            isOver.set(true);
+            long sent = 0;
+            for (Future<Long> sender : senders) sent += sender.get();
+            System.out.printf(
+                    "Longest time until a new certificate was shown: %d ms, beside %d messages%n",
+                    longestNanos / 1_000_000, sent);
         } finally {
-            senders.forEach(JMSContext::close);
+            isOver.set(true);
+            threads.shutdown();
+            clients.forEach(JMSContext::close);
         }
-        System.out.println("Longest time until a new certificate was shown: " + longestNanos / 1_000_000 + " ms");
+    }
+
+    /** Returns how many messages went through a queue of the client's own, once and in order. */
+    private static long sendAndReceive(JMSContext client, AtomicBoolean isOver) {
+        Queue queue = client.createTemporaryQueue();
+        JMSConsumer consumer = client.createConsumer(queue);
+        long sent = 0;
+        do {
+            client.createProducer().send(queue, "" + sent);
+            assertThat(consumer.receiveBody(String.class, SecuredBroker.PATIENCE_MILLIS))
+                    .isEqualTo("" + sent++);
+        } while (!isOver.get());
+        return sent;
+    }
+
+    private static long nanosUntilShown(TlsFiles next) throws Exception {
+        X509Certificate expected = new CurrentTls(next).read().certificate();
+        show(next);
+        long began = System.nanoTime();
+        SecuredBroker.await(() -> {
+            try (SSLSocket fresh = socket()) {
+                return fresh.getSession().getPeerCertificates()[0].equals(expected);
+            }
+        });
+        return System.nanoTime() - began;
     }
 
     @Test
