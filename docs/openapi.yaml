@@ -757,11 +757,18 @@ paths:
           description: Only dead letters with this text in their reason or cause.
           type: string
           maxLength: 8192
+      - name: cause
+        in: query
+        required: false
+        schema:
+          description: Only dead letters with exactly this cause, or with this reason and no cause.
+          type: string
+          maxLength: 8192
       - name: last
         in: query
         required: false
         schema:
-          description: Begin one page before the end of the queue.
+          description: Show the last page of the messages that match.
           type: boolean
       - name: since
         in: query
@@ -1005,6 +1012,10 @@ paths:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
                   maxLength: 8192
+                cause:
+                  description: Only dead letters with exactly this cause, or with this reason and no cause.
+                  type: string
+                  maxLength: 8192
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -1065,6 +1076,10 @@ paths:
                   maxLength: 8192
                 about:
                   description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                cause:
+                  description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
                 place:
@@ -1129,6 +1144,10 @@ paths:
                   description: Only dead letters with this text in their reason or cause.
                   type: string
                   maxLength: 8192
+                cause:
+                  description: Only dead letters with exactly this cause, or with this reason and no cause.
+                  type: string
+                  maxLength: 8192
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -1184,6 +1203,10 @@ paths:
                   maxLength: 8192
                 about:
                   description: Only dead letters with this text in their reason or cause.
+                  type: string
+                  maxLength: 8192
+                cause:
+                  description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
                 place:

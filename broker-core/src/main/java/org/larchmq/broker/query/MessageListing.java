@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Browser;
@@ -26,9 +28,8 @@ import org.larchmq.store.io.StoreException;
 public final class MessageListing {
     /** In place of a position: before the first message. */
     public static final String FIRST = "begin";
-    /** In place of a position: so far before the end that one page is left. */
-    public static final String LAST = "last";
 
+    private static final Pattern BEFORE_LAST = Pattern.compile("last-(\\d{1,18})");
     private static final int SLICE_BYTES = 256 << 10;
 
     private final Foundation shard;
@@ -47,40 +48,48 @@ public final class MessageListing {
         this.dispatcher = dispatcher;
     }
 
+    /** Returns what stands in place of a position so far before the end that this many messages are left, filtered or not. */
+    public static String beforeLast(long messages) {
+        return "last-" + messages;
+    }
+
     /**
      * Returns the next messages. A page may be short or empty although others follow.
      *
-     * @param from {@link #FIRST}, {@link #LAST}, the end of the page before, or the place of one message
+     * @param from {@link #FIRST}, {@link #beforeLast}, the end of the page before, or the place of one message
      */
     public Page<StoredView> page(Search search, String from, int limit) {
         List<StoredView> found = new ArrayList<>();
+        Matcher beforeLast = BEFORE_LAST.matcher(from);
         SelectedMessages messages = new SelectedMessages(
                 shard.state(),
                 dispatcher,
                 search.queue,
-                from.equals(LAST) ? FIRST : from,
+                beforeLast.matches() ? FIRST : from,
                 search.filter,
                 (place, deliveries, message, trail) ->
                         found.add(copy(place, deliveries, message, trail, search.bodyBytes)));
         List<Stretch> stretches =
                 Stretch.of(Listings.find(shard.state(), false, search.queue).onlySubscription());
-        if (from.equals(LAST)) skipAllBut(limit, stretches, messages);
+        if (beforeLast.matches()) skipAllBut(Long.parseLong(beforeLast.group(1)), stretches, messages);
         if (search.sinceMillis > 0) skipEarlier(search.sinceMillis, stretches, messages);
         boolean more = messages.next(limit, SLICE_BYTES);
         shard.cycle().schedule(); // renews what selectors may cost, also in an idle broker
         return new Page<>(found, more ? messages.positionAndEnd().toString() : "", Optional.empty());
     }
 
-    private static void skipAllBut(int limit, List<Stretch> stretches, SelectedMessages messages) {
-        long left = limit;
+    /** Log and memory of one priority are delivered mixed, so the last messages may be all of the one or of the other. */
+    private static void skipAllBut(long last, List<Stretch> stretches, SelectedMessages messages) {
         for (Stretch each : stretches) {
-            long waiting = each.cursor().unsettled(each.end());
-            long skipped = Math.max(0, waiting - left);
+            long later = stretches.stream()
+                    .filter(other -> other.lane().priority() < each.lane().priority())
+                    .mapToLong(Stretch::waiting)
+                    .sum();
+            long skipped = each.waiting() - Math.max(0, last - later);
             messages.skipTo(
                     each.lane().priority(),
                     each.inMemory(),
                     each.firstWhere(offset -> each.cursor().unsettled(offset) >= skipped));
-            left -= waiting - skipped;
         }
     }
 
@@ -102,7 +111,7 @@ public final class MessageListing {
                 subscription,
                 dispatcher,
                 from,
-                new MessageFilter(subscription.terms().selector(), "", ""),
+                new MessageFilter(subscription.terms().selector(), "", "", ""),
                 (place, deliveries, message, trail) -> found.add(copy(place, deliveries, message, trail, bodyBytes)));
         boolean more = messages.next(limit, SLICE_BYTES);
         shard.cycle().schedule();

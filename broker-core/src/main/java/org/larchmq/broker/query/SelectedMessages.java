@@ -97,7 +97,9 @@ public final class SelectedMessages implements SessionOutput {
     private boolean isMeant(Trail trail) {
         String origin = (trail.originKind().isTopic() ? "topic://" : "queue://") + trail.originName();
         boolean isFromThere = filter.origin().isEmpty() || filter.origin().equals(origin);
+        String cause = trail.cause().isEmpty() ? trail.reason() : trail.cause();
         return isFromThere
+                && (filter.cause().isEmpty() || filter.cause().equals(cause))
                 && (trail.reason().contains(filter.about()) || trail.cause().contains(filter.about()));
     }
 

@@ -37,6 +37,10 @@ record Stretch(Lane lane, Cursor cursor, boolean inMemory) {
         return inMemory ? lane.inMemory().endOffset() : lane.visibleEnd();
     }
 
+    long waiting() {
+        return cursor.unsettled(end());
+    }
+
     /** Since when a message could be delivered, by its sender's clock; 0 when it does not say or cannot be read. */
     long sinceMillis(CommitLog log, long offset) {
         if (inMemory) {

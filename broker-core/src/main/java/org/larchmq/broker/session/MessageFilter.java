@@ -8,18 +8,20 @@ import java.util.Objects;
  * @param selector as a consumer has it; knows what the sender has set
  * @param origin   queue or topic that a message was taken out of, such as {@code queue://orders}
  * @param about    text in the reason or the cause of a dead letter
+ * @param cause    the whole cause of a dead letter, or its whole reason if it has no cause
  */
-public record MessageFilter(String selector, String origin, String about) {
-    public static final MessageFilter ALL = new MessageFilter("", "", "");
+public record MessageFilter(String selector, String origin, String about, String cause) {
+    public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
         Objects.requireNonNull(selector, "selector");
         Objects.requireNonNull(origin, "origin");
         Objects.requireNonNull(about, "about");
+        Objects.requireNonNull(cause, "cause");
     }
 
     /** Whether it asks for what only a message's trail says. */
     public boolean asksForTrail() {
-        return !origin.isEmpty() || !about.isEmpty();
+        return !origin.isEmpty() || !about.isEmpty() || !cause.isEmpty();
     }
 }

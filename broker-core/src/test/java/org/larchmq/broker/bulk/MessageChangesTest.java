@@ -141,7 +141,7 @@ class MessageChangesTest {
         }
         assertThat(changed).isEqualTo(150);
         assertThat(waitingIn("DLQ")).isEqualTo(300);
-        var search = new MessageListing.Search("DLQ", new MessageFilter("", "queue://orders", ""), 0, 0);
+        var search = new MessageListing.Search("DLQ", new MessageFilter("", "queue://orders", "", ""), 0, 0);
         assertThat(broker.shard
                         .administrator()
                         .messages()

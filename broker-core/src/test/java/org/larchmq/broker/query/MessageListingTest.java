@@ -70,7 +70,16 @@ class MessageListingTest {
     void theLastPageIsFullDespiteSettledMessagesInIt() {
         for (int i = 1; i <= 100; i++) send(i, true, 4);
         broker.answer(then -> client.admin("change purge\t1\t4L98\torders", then));
-        assertThat(numbers(MessageListing.LAST, 0, 3)).containsExactly(97L, 98L, 100L);
+        assertThat(numbers(MessageListing.beforeLast(3), 0, 3)).containsExactly(97L, 98L, 100L);
+    }
+
+    @Test
+    void theLastMessagesAreThoseOfTheLowestPriorityWhetherInMemoryOrInTheLog() {
+        for (int i = 1; i <= 30; i++) send(i, i > 10, i > 20 ? 5 : 4);
+        assertThat(numbers(MessageListing.beforeLast(3), 0, 100))
+                .endsWith(18L, 19L, 20L)
+                .doesNotContain(30L);
+        assertThat(numbers(MessageListing.beforeLast(22), 0, 100)).hasSize(22).startsWith(29L, 30L, 1L);
     }
 
     @Test

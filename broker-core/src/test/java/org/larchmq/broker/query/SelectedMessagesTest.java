@@ -90,7 +90,17 @@ class SelectedMessagesTest {
         giveUp("a", "no stock");
         send("b", 3, null);
         giveUp("b", "malformed");
-        assertThat(all("DLQ", new MessageFilter(selector, origin, about))).hasSize(count);
+        assertThat(all("DLQ", new MessageFilter(selector, origin, about, ""))).hasSize(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"because of a, 2", "because of ab, 3", "because, 0", "no stock, 0"})
+    void aCauseMustBeTheWholeCause(String cause, int count) {
+        send("a", 2, null);
+        giveUp("a", "no stock");
+        send("ab", 3, null);
+        giveUp("ab", "no stock");
+        assertThat(all("DLQ", new MessageFilter("", "", "", cause))).hasSize(count);
     }
 
     @Test
@@ -123,7 +133,7 @@ class SelectedMessagesTest {
         assertThatThrownBy(() -> all("nowhere", MessageFilter.ALL))
                 .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining("'nowhere'");
-        assertThatThrownBy(() -> all("orders", new MessageFilter("n =", "", "")))
+        assertThatThrownBy(() -> all("orders", new MessageFilter("n =", "", "", "")))
                 .satisfies(thrown ->
                         assertThat(((ProtocolException) thrown).code()).isEqualTo(ErrorCode.INVALID_SELECTOR));
     }

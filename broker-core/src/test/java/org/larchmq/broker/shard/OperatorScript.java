@@ -81,7 +81,7 @@ public final class OperatorScript {
         var change =
                 MessageChanges.Change.valueOf(verb.replace("purge", "delete").toUpperCase(Locale.ROOT));
         var request = new MessageChanges.Request(
-                change, operands[2], new MessageFilter(operands[4], operands[5], operands[6]), operands[3]);
+                change, operands[2], new MessageFilter(operands[4], operands[5], operands[6], ""), operands[3]);
         return changes.messages(request, operands[1], Integer.parseInt(operands[0]));
     }
 

@@ -13,6 +13,8 @@ import org.larchmq.broker.bulk.MessageChanges.Change;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.Views.Page;
+import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.message.Trail;
 import org.larchmq.server.job.JobView;
 import org.larchmq.server.job.Jobs;
 import org.larchmq.server.json.Json;
@@ -34,7 +36,12 @@ final class JobOperations {
             Parameter.address("target", "The queue that they go to; it must exist.");
     private static final Parameter<Optional<String>> PLACE = MessageOperations.PLACE.optional();
     private static final Parameter<?>[] FILTERS = {
-        MessageOperations.SELECTOR, MessageOperations.ORIGIN, MessageOperations.ABOUT, PLACE, MessageOperations.ID
+        MessageOperations.SELECTOR,
+        MessageOperations.ORIGIN,
+        MessageOperations.ABOUT,
+        MessageOperations.CAUSE,
+        PLACE,
+        MessageOperations.ID
     };
     private static final Parameter<Long> ID = Parameter.id("id", "The number of the job.");
     private static final Parameter<Long> WAIT =
@@ -118,12 +125,16 @@ final class JobOperations {
     }
 
     private static Outcome dryRun(Call call, MessageChanges.Request request, String start, long atMost, String where) {
-        Scan.Count count = request.filter().equals(MessageFilter.ALL)
+        boolean isRedrive = request.change() == Change.REDRIVE;
+        Scan.Source<StoredView> chosen = MessageOperations.stored(call, request.queue())
+                .filter(message -> !isRedrive
+                        || message.trail().filter(Trail::isDeadLetter).isPresent());
+        Scan.Count count = request.filter().equals(MessageFilter.ALL) && !isRedrive
                 ? new Scan.Count(atMost, true)
-                : Scan.count(MessageOperations.stored(call, request.queue()), start);
+                : Scan.count(chosen, start);
         boolean maySee = call.hasRole(ConsoleRole.OPERATOR) || call.may(Permission.BROWSE, call.get(QUEUE));
         List<MessageView> sample = maySee && count.messages() > 0
-                ? MessageOperations.page(call, start, (int) Math.min(Samples.MOST, count.messages()))
+                ? Scan.page(MessageOperations.decoded(chosen), start, (int) Math.min(Samples.MOST, count.messages()))
                         .items()
                 : List.of();
         boolean someMayStay = request.change() != Change.COPY

@@ -39,13 +39,16 @@ public final class MessageOperations {
     static final Parameter<String> ABOUT = Parameter.text(
                     "about", "Only dead letters with this text in their reason or cause.")
             .or("");
+    static final Parameter<String> CAUSE = Parameter.text(
+                    "cause", "Only dead letters with exactly this cause, or with this reason and no cause.")
+            .or("");
     static final Parameter<String> PLACE = Parameter.text("place", "One message, by the place that browse shows.")
             .map(MessageOperations::checkPlace);
     static final Parameter<Optional<String>> ID = Parameter.text(
                     "id", "With a place, the JMSMessageID that must be there. Another message is refused.")
             .optional();
     private static final Parameter<Boolean> LAST =
-            Parameter.flag("last", "Begin one page before the end of the queue.");
+            Parameter.flag("last", "Show the last page of the messages that match.");
     private static final Parameter<Optional<Long>> SINCE = Parameter.time(
                     "since", "Begin with the messages sent at this time.")
             .optional();
@@ -74,7 +77,7 @@ public final class MessageOperations {
                                 "message browse",
                                 "List the messages of a queue in the order of delivery, without taking them.")
                         .on(QUEUE, Permission.BROWSE)
-                        .with(SELECTOR, ORIGIN, ABOUT, LAST, SINCE)
+                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
@@ -101,7 +104,7 @@ public final class MessageOperations {
     }
 
     static MessageFilter filter(Call call) {
-        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT));
+        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT), call.get(CAUSE));
     }
 
     static Scan.Source<StoredView> stored(Call call, String queue) {
@@ -111,15 +114,16 @@ public final class MessageOperations {
     }
 
     /** Each slice is decoded at once, so that large properties are not kept for a whole page. */
-    static Page<MessageView> page(Call call, String from, int limit) {
-        Scan.Source<StoredView> source = stored(call, call.get(QUEUE).queue());
-        return Scan.page(
-                (next, most) -> source.slice(next, most).map(each -> new MessageReader(each).view()), from, limit);
+    static Scan.Source<MessageView> decoded(Scan.Source<StoredView> source) {
+        return (next, most) -> source.slice(next, most).map(each -> new MessageReader(each).view());
     }
 
     private static Page<MessageView> browse(Call call) {
-        String start = call.get(LAST) ? MessageListing.LAST : MessageListing.FIRST;
-        return page(call, call.after().isEmpty() ? start : call.after(), call.limit());
+        Scan.Source<MessageView> source = decoded(stored(call, call.get(QUEUE).queue()));
+        if (!call.after().isEmpty()) return Scan.page(source, call.after(), call.limit());
+        if (!call.get(LAST)) return Scan.page(source, MessageListing.FIRST, call.limit());
+        long unsettled = call.destination(call.get(QUEUE)).unsettled();
+        return new Page<>(LastPage.find(new Scan(), source, unsettled, call.limit()), "", Optional.empty());
     }
 
     /** A place is used again in a new queue of the same name, and for messages in memory after a restart. */

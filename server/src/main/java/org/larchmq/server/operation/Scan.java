@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.server.monitor.Words;
 
@@ -15,10 +16,26 @@ final class Scan {
     private static final int SLICE_ITEMS = 500;
 
     private final long began = System.nanoTime();
+    private final long mostNanos;
+
+    Scan() {
+        this(MOST_NANOS);
+    }
+
+    Scan(long mostNanos) {
+        this.mostNanos = mostNanos;
+    }
 
     /** Reads one slice, which may be empty although others follow. */
     interface Source<T> {
         Page<T> slice(String from, int most);
+
+        default Source<T> filter(Predicate<T> isWanted) {
+            return (from, most) -> {
+                Page<T> all = slice(from, most);
+                return new Page<>(all.items().stream().filter(isWanted).toList(), all.next(), Optional.empty());
+            };
+        }
     }
 
     /** Visits at most so many items; returns where to go on, or the empty text at the end of the list. */
@@ -30,7 +47,7 @@ final class Scan {
             slice.items().forEach(visitor);
             left -= slice.items().size();
             next = slice.next();
-        } while (!next.isEmpty() && left > 0 && System.nanoTime() - began < MOST_NANOS);
+        } while (!next.isEmpty() && left > 0 && System.nanoTime() - began < mostNanos);
         return next;
     }
 

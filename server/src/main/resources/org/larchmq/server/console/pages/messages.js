@@ -32,25 +32,25 @@ export const sendAction = destination => action('Send', 'message send', {
   }),
 });
 
-export function messages({destination: queue, forDeadLetters}, {selector, origin, about, last, since}) {
+export function messages({destination: queue, forDeadLetters}, {selector, origin, cause, last, since}) {
   const bulk = (label, operation, ...fields) => action(label, operation,
-    {title: `${label} messages`, destroys: true, values: given({queue, origin, about}), fields: [...fields, selectorField(selector), rate()]});
+    {title: `${label} messages`, destroys: true, values: given({queue, origin, cause}), fields: [...fields, selectorField(selector), rate()]});
   return [
     filters('Browse',
       ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
       ['last', 'Begin with', {options: [['', 'The first'], ['true', 'The last']]}],
       ['since', 'Sent since', {type: 'datetime-local'}]),
-    (origin || about) && note('Only dead letters', origin && [' from ', code(origin)], about && [' about ', code(about)], '. ',
-      h('a', {href: here({origin: '', about: ''})}, 'Show all')),
+    (origin || cause) && note('Only dead letters', origin && [' from ', code(origin)], cause && [' with the cause ', code(cause)], '. ',
+      h('a', {href: here({origin: '', cause: ''})}, 'Show all')),
     h('div', {class: 'heading'},
-      buttons(note(selector || origin || about ? 'All that match, of any age:' : 'All messages of the queue:'),
+      buttons(note(selector || origin || cause ? 'All that match, of any age:' : 'All messages of the queue:'),
         forDeadLetters && bulk('Redrive', 'message redrive'),
         bulk('Move', 'message move', target()), bulk('Copy', 'message copy', target()), bulk('Delete', 'message delete')),
       refresh()),
     list('message browse', {
-      values: {queue, selector, origin, about, last, since: since && new Date(since).toJSON(), limit: 20},
+      values: {queue, selector, origin, cause, last, since: since && new Date(since).toJSON(), limit: 20},
       live: false,
-      empty: selector || since || origin || about ? 'No message matches.' : 'The queue is empty.',
+      empty: selector || since || origin || cause ? 'No message matches.' : 'The queue is empty.',
       columns: [
         {...column('Message', ({place, id, held}) => [link('message', {queue, place, id}, id), held && badge('held')]), kind: 'whole'},
         {...column('Sent', message => time(message.sent)), kind: 'whole'},
@@ -159,7 +159,7 @@ export function DeadLetters() {
     ? h('section', null, h('p', {class: 'empty'}, 'There are no dead letters. A message comes here when its attempts are used up.'))
     : [
       grouped < messages && note(`These groups cover ${number(grouped)} of ${count(messages, 'message')}.`),
-      section('By cause', groupTable(column('Cause', row => code(row.filter.about)), merged(groups, each => ({about: each.cause || each.reason})))),
+      section('By cause', groupTable(column('Cause', row => code(row.filter.cause)), merged(groups, each => ({cause: each.cause || each.reason})))),
       section('By origin', groupTable(column('Origin', row => destinationLink(row.filter.origin)), merged(groups, ({origin}) => ({origin})))),
     ])];
 }

@@ -1,0 +1,33 @@
+package org.larchmq.server.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.query.MessageListing;
+import org.larchmq.broker.session.Views.Page;
+
+/** Searches whose time is over before they have read the whole queue. */
+class LastPageTest {
+    private static final int LIMIT = 2;
+
+    /** The first window is read in one slice; the second has an earlier match, and is not read to its end. */
+    private static List<String> find(List<String> inFirstWindow) {
+        Scan.Source<String> queue = (from, most) -> from.equals(MessageListing.beforeLast(LIMIT))
+                ? Page.of(inFirstWindow)
+                : new Page<>(List.of("much earlier"), "more", Optional.empty());
+        return LastPage.find(new Scan(0), queue, 1_000, LIMIT);
+    }
+
+    @Test
+    void thePageIsShortRatherThanFilledWithMatchesThatAreNotTheLast() {
+        assertThat(find(List.of("last"))).containsExactly("last");
+    }
+
+    @Test
+    void anEmptyPageIsNotTakenForAQueueWithoutMatches() {
+        assertThatThrownBy(() -> find(List.of())).hasMessageContaining("no match is among the last 2 messages");
+    }
+}

@@ -1,0 +1,76 @@
+package org.larchmq.server.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.Shop;
+import org.larchmq.server.json.Json;
+
+/** The messages that filters choose for browsing and redriving. */
+class MessageFiltersTest {
+    private AdministeredBroker broker;
+    private Shop shop;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        broker = new AdministeredBroker(data).start();
+        shop = new Shop(broker.port());
+    }
+
+    @AfterEach
+    void stop() {
+        shop.close();
+        broker.close();
+    }
+
+    private List<Object> lastPlaces(String selector, int limit) throws IOException {
+        return broker
+                .items("message browse", "queue", "orders", "last", true, "selector", selector, "limit", limit)
+                .stream()
+                .map(message -> message.get("place"))
+                .toList();
+    }
+
+    @Test
+    void theLastPageHasTheLastMatchesHoweverFarBackTheyAre() throws IOException {
+        shop.send("orders", 3_000);
+
+        assertThat(lastPlaces("", 2)).containsExactly("4L2998", "4L2999");
+        assertThat(lastPlaces("region = 'eu'", 3)).containsExactly("4L2994", "4L2996", "4L2998");
+        assertThat(lastPlaces("n < 10 OR n = 2500", 3)).containsExactly("4L8", "4L9", "4L2500");
+        assertThat(lastPlaces("n = 0", 3)).containsExactly("4L0");
+        assertThat(lastPlaces("n < 0", 3)).isEmpty();
+    }
+
+    @Test
+    void aCauseChoosesOneGroupOfDeadLettersAndNoneThatContainsItsText() throws Exception {
+        shop.giveUp("orders", 2, "timeout");
+        shop.giveUp("invoices", 3, "read timeout");
+
+        assertThat(broker.items("message browse", "queue", "DLQ", "about", "timeout"))
+                .hasSize(5);
+        assertThat(broker.items("message browse", "queue", "DLQ", "cause", "timeout"))
+                .hasSize(2);
+        assertThat(broker.call("message redrive", "queue", "DLQ", "cause", "timeout", "dryRun", true))
+                .containsEntry("count", 2L);
+    }
+
+    @Test
+    void theDryRunOfARedriveLeavesOutMessagesThatWereNotGivenUp() throws Exception {
+        shop.giveUp("orders", 2, "no stock");
+        shop.send("DLQ", 3);
+
+        Map<String, Object> outcome = broker.call("message redrive", "queue", "DLQ", "dryRun", true);
+
+        assertThat(outcome).containsEntry("count", 2L);
+        assertThat(Json.objects(outcome.get("sample"))).hasSize(2);
+    }
+}
