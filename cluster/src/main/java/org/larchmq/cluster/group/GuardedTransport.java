@@ -15,6 +15,8 @@ import org.jgroups.protocols.TCP;
 import org.jgroups.util.ByteArrayDataInputStream;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The TCP transport of JGroups with bounded frames, and without class names or serialized objects from the network.
@@ -24,6 +26,10 @@ import org.jgroups.util.Util;
  * messages that a peer misses. All others have at most 16 bits, and the first false one ends the reading.
  */
 final class GuardedTransport extends TCP {
+    /** The loggers of the protocols are off, since they report each message to a broker that is away. */
+    private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+
+    private static final long COMPLAINT_NANOS = 10_000_000_000L;
     private static final int LARGEST_FRAME_BYTES = 128 << 10;
     /** Has room for a merged view of more members than {@link Sightings} keeps. */
     private static final int LARGEST_PAYLOAD_BYTES = 8 << 10;
@@ -37,16 +43,37 @@ final class GuardedTransport extends TCP {
         KnownHeaders.restrict();
     }
 
+    private long nextComplaintNanos = System.nanoTime(); // guarded by this
+
     GuardedTransport() {
         setId(ClassConfigurator.getProtocolId(TCP.class));
     }
 
     @Override
     public void receive(Address sender, DataInput in, int length) throws IOException, ClassNotFoundException {
-        byte[] frame = new byte[checked(length, LARGEST_FRAME_BYTES, "bytes")];
-        in.readFully(frame);
-        if (length > BODY_AT && (frame[FLAGS_AT] & IS_BATCH) != 0) checked(countOfBatch(frame), length, "messages");
+        byte[] frame;
+        try {
+            frame = new byte[checked(length, LARGEST_FRAME_BYTES, "bytes")];
+            in.readFully(frame);
+            if (length > BODY_AT && (frame[FLAGS_AT] & IS_BATCH) != 0) checked(countOfBatch(frame), length, "messages");
+        } catch (FalseCount e) {
+            complain(sender, e.getMessage());
+            throw e; // JGroups closes the connection
+        }
         receive(sender, frame, 0, length);
+    }
+
+    private synchronized void complain(Address sender, String why) {
+        long now = System.nanoTime();
+        if (now - nextComplaintNanos < 0) return;
+        nextComplaintNanos = now + COMPLAINT_NANOS;
+        LOG.warn("LMQ502 The connection of JGroups to {} is closed: {}", sender, why);
+    }
+
+    private static final class FalseCount extends IOException {
+        FalseCount(String message) {
+            super(message);
+        }
     }
 
     /** Uses the readers of JGroups, so that both find the count at the same place. */
@@ -60,7 +87,7 @@ final class GuardedTransport extends TCP {
 
     private static int checked(int count, int most, String what) throws IOException {
         if (count >= 0 && count <= most) return count;
-        throw new IOException("a frame announces " + count + " " + what + ", and at most " + most + " are possible");
+        throw new FalseCount("a frame announces " + count + " " + what + ", and at most " + most + " are possible");
     }
 
     /** Reaches JGroups' table of message types, of which a process has only one. */

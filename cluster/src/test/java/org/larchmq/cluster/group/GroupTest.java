@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +19,14 @@ import org.jgroups.Message;
 import org.jgroups.NioMessage;
 import org.jgroups.ObjectMessage;
 import org.jgroups.protocols.AuthHeader;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.cluster.link.MutualTls;
+import org.larchmq.cluster.member.SaidInLog;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 
@@ -86,9 +89,15 @@ class GroupTest {
     }
 
     @Test
-    void aLongFrameIsRefusedUnread() {
-        assertThatThrownBy(() -> new GuardedTransport().receive(null, null, 1 << 30))
-                .isInstanceOf(IOException.class);
+    void aLongFrameIsRefusedUnreadAndItsSenderIsNamedOnce() {
+        try (SaidInLog log = new SaidInLog()) {
+            GuardedTransport transport = new GuardedTransport();
+            IpAddress sender = new IpAddress(InetAddress.getLoopbackAddress(), 7800);
+            for (int i = 0; i < 3; i++)
+                assertThatThrownBy(() -> transport.receive(sender, null, 1 << 30))
+                        .isInstanceOf(IOException.class);
+            assertThat(log.lines("LMQ502")).singleElement().asString().contains(":7800", "1073741824 bytes");
+        }
     }
 
     /** JGroups asks whatever has the header of a request to send again for its object. */

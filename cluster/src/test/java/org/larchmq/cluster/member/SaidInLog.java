@@ -9,13 +9,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** What operators read in the logs of all members of a test. */
-final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("org.larchmq");
     private final Logger ofCluster = (Logger) LoggerFactory.getLogger("org.larchmq.cluster");
     private final Level levelBefore = ofCluster.getLevel();
 
-    SaidInLog() {
+    public SaidInLog() {
         start();
         ofCluster.setLevel(Level.INFO);
         logger.addAppender(this);
@@ -33,7 +33,7 @@ final class SaidInLog extends AppenderBase<ILoggingEvent> implements AutoCloseab
                 () -> lines.stream().anyMatch(line -> List.of(parts).stream().allMatch(line::contains)));
     }
 
-    List<String> lines(String part) {
+    public List<String> lines(String part) {
         return lines.stream().filter(line -> line.contains(part)).toList();
     }
 
