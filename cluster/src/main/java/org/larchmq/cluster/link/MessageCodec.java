@@ -229,7 +229,8 @@ public final class MessageCodec {
         long heard = in.getLong();
         int maxBytes = in.getInt();
         int pressure = in.getInt();
-        if (maxBytes < 0) throw new IllegalArgumentException("it takes " + maxBytes + " bytes");
+        if (maxBytes < 0 || maxBytes > Fetch.MOST_BYTES)
+            throw new IllegalArgumentException("it takes " + maxBytes + " bytes");
         return new Fetch(epoch, number, end, new DiskState(flushed, repairing, pressure), heard, maxBytes);
     }
 

@@ -13,7 +13,6 @@ final class Follower extends Role {
     /** What may be written and not flushed before it asks for no more. */
     static final long MOST_UNFLUSHED_BYTES = 8 << 20;
 
-    static final int ANSWER_BYTES = 1 << 20;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final ReplicaId leader;
@@ -95,7 +94,7 @@ final class Follower extends Role {
         long flushed = self.confirmed();
         self.noteVoters(flushed);
         Message.DiskState disk = new Message.DiskState(flushed, self.isRepairing(), self.log.pressure());
-        int maxBytes = lacksRoom || isOverdue ? 0 : ANSWER_BYTES;
+        int maxBytes = lacksRoom || isOverdue ? 0 : Message.Fetch.MOST_BYTES;
         self.send(leader, new Message.Fetch(self.epoch(), request, self.end(), disk, heard, maxBytes));
         if (matched) confirmed = flushed;
     }
