@@ -19,7 +19,8 @@ public interface Exchange {
     /** The last connection to a broker has ended. */
     void lost(Card other);
 
-    void told(News news);
+    /** Another broker says what it knows of its cluster, which need not be this broker's. */
+    void told(Card other, News news);
 
     /** Another broker says how it is. */
     void told(Card other, Vitals vitals);

@@ -181,7 +181,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
             meet(Card.decode(in));
         } else if (type == FrameType.NEWS) {
             News news = News.decode(in);
-            if (card != null) links.run(() -> links.exchange().told(news));
+            if (card != null) links.run(() -> links.exchange().told(card, news));
         } else if (type == FrameType.VITALS) {
             Vitals vitals = Vitals.decode(in);
             if (card != null) links.run(() -> links.exchange().told(card, vitals));

@@ -234,6 +234,15 @@ public final class Links implements Outbox {
         if (card != null && !closed && to(card.replica()) == null) run(() -> exchange.lost(card));
     }
 
+    /** Ends the connections to a replica that has broken the protocol, and names it in the log. */
+    public void cutOff(ReplicaId replica, String why) {
+        for (Link link : List.copyOf(links)) {
+            if (link.card() == null || !link.card().replica().equals(replica)) continue;
+            cutOff(link.name(), why);
+            link.close();
+        }
+    }
+
     void cutOff(String who, String why) {
         long now = System.nanoTime();
         if (now - nextComplaintNanos < 0) return; // a peer tries again several times a second

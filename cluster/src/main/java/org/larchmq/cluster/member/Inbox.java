@@ -1,5 +1,6 @@
 package org.larchmq.cluster.member;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,19 @@ import org.larchmq.cluster.quorum.ReplicaId;
  * has not been opened. On the shard's loop.
  */
 final class Inbox {
+    /** Half of the step that the log allows from one entry to the next, which leaves room for elections. */
+    private static final int MOST_EPOCHS_AHEAD = 1 << 15;
+
+    private static final News OF_NOBODY = new News(0, null, List.of());
+
+    private record Heard(Card from, News news) {}
+
     private final Links links;
     private final ShardLoop loop;
     private final CatchUpPace pace;
     private final Map<ReplicaId, Envelope> delayed = new HashMap<>();
-    private News lastNews = new News(0, null, List.of());
+    private final Map<ReplicaId, Heard> beforeFirstLife = new HashMap<>();
+    private Heard last; // null before any
     private Envelope missedVoteRequest; // a successor asks just while its predecessor's store is closed
 
     Inbox(Links links, ShardLoop loop, CatchUpPace pace) {
@@ -29,23 +38,43 @@ final class Inbox {
         this.pace = pace;
     }
 
-    void told(News news, Life life, ReplicaId self) {
-        if (news.leader() == null || news.leader().equals(self)) return;
-        if (news.epoch() >= lastNews.epoch()) lastNews = news;
+    void told(Card from, News news, Life life, Card self) {
+        if (news.leader() == null || news.leader().equals(self.replica())) return;
         for (Card card : news.members()) {
             if (card.replica().equals(news.leader())) links.reach(card.address());
         }
-        if (life != null) life.hear(news.epoch(), news.leader());
+        if (life == null) {
+            beforeFirstLife.put(from.replica(), new Heard(from, news)); // it may not know its cluster yet
+        } else if (from.clusterId() == self.clusterId() && admits(from.replica(), news.epoch(), life)) {
+            if (news.epoch() >= lastNews().epoch()) last = new Heard(from, news);
+            life.hear(news.epoch(), news.leader());
+        }
     }
 
     /** Returns the latest news that named another broker as the leader; before any, news of nobody. */
     News lastNews() {
-        return lastNews;
+        return last == null ? OF_NOBODY : last.news;
     }
 
     void received(Envelope envelope, Life life) {
-        if (life != null && !life.isOver()) pass(envelope, life);
-        else if (envelope.message() instanceof Message.VoteRequest) missedVoteRequest = envelope;
+        if (life == null || life.isOver()) {
+            if (envelope.message() instanceof Message.VoteRequest) missedVoteRequest = envelope;
+        } else if (admits(envelope.from(), envelope.message().epoch(), life)) {
+            pass(envelope, life);
+        }
+    }
+
+    /** Cuts off a peer whose epoch would end the cluster: replicas never take an epoch back, and no log could go on in it. */
+    private boolean admits(ReplicaId from, int epoch, Life life) {
+        if (life.isOver() || epoch <= life.quorum().epoch()) return true; // the next life judges what is repeated to it
+        int logged = life.loggedEpoch();
+        if (logged <= 0 || epoch - logged <= MOST_EPOCHS_AHEAD) return true;
+        links.cutOff(
+                from,
+                "it names epoch " + epoch + ", and this broker's log ends in epoch " + logged
+                        + ". Remedy: start that broker"
+                        + " with an empty data directory and --seed, or this one if it has missed so many elections");
+        return false;
     }
 
     /** Holds back a request for entries as long as the pace says. To the quorum that is a slow network. */
@@ -66,6 +95,7 @@ final class Inbox {
 
     void lost(ReplicaId replica) {
         pace.forget(replica);
+        beforeFirstLife.remove(replica);
     }
 
     /** JGroups believes that the broker at an address is gone. */
@@ -74,9 +104,14 @@ final class Inbox {
     }
 
     /** Tells a new life what came before it began. */
-    void repeatTo(Life life, ReplicaId self) {
-        told(lastNews, life, self);
-        if (missedVoteRequest != null) life.receive(missedVoteRequest);
+    void repeatTo(Life life, Card self) {
+        List<Heard> missed = new ArrayList<>(beforeFirstLife.values());
+        if (last != null) missed.add(last);
+        beforeFirstLife.clear();
+        last = null;
+        for (Heard each : missed) told(each.from, each.news, life, self);
+        Envelope voteRequest = missedVoteRequest;
         missedVoteRequest = null;
+        if (voteRequest != null) received(voteRequest, life);
     }
 }

@@ -141,6 +141,11 @@ final class Life {
         return isOver && quorum.isLeader() ? null : quorum.leader();
     }
 
+    /** Returns the epoch of the log's last entry; 0 or less when there is none. Not when this life is over. */
+    int loggedEpoch() {
+        return log.forQuorum().end().epoch();
+    }
+
     boolean isOver() {
         return isOver;
     }
@@ -335,6 +340,7 @@ final class Life {
             quorum.written(now.getAsLong());
             mail.send(); // before this broker's flush, which the others then do meanwhile
             if (log.async().isOn()) quorum.flushed(now.getAsLong()); // the only voter commits by this alone
+            wake(); // for the spare followers, if no needed one answers
         }
 
         @Override

@@ -165,7 +165,7 @@ public final class Member implements Exchange, Life.Listener {
         joined.complete(null);
         life.begin();
         OlderCopy.check(life, health, membership); // before a request for its vote is repeated
-        inbox.repeatTo(life, self.replica());
+        inbox.repeatTo(life, self);
     }
 
     private Quorum nextQuorum(StoreLog log) {
@@ -308,8 +308,8 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     @Override
-    public void told(News news) {
-        inbox.told(news, life, self.replica());
+    public void told(Card other, News news) {
+        inbox.told(other, news, life, self);
         if (life != null && life.isOver()) front(standing());
     }
 

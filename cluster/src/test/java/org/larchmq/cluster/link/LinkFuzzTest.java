@@ -144,7 +144,7 @@ class LinkFuzzTest {
         public void lost(Card other) {}
 
         @Override
-        public void told(News news) {
+        public void told(Card other, News news) {
             news.members().forEach(this::met);
         }
 

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.store.io.MemoryDisk;
 
 /** A new broker meets others before they, or it, are ready. */
@@ -31,12 +33,33 @@ class EarlySeedTest {
         try {
             TestMember first = members.start(Options.first(), Extras.NONE);
             TestMember.await("it leads", first::leads);
-            int epoch = Integer.parseInt(first.answer("status").replaceAll("(?s).*\tepoch=(\\d+).*", "$1"));
             TestMember second = beginHeld(Options.joining(first), "commitlog", opens);
             second.awaitStatus("joined=true");
-            second.tell(new News(epoch, null, List.of()));
+            second.tell(first.card(), new News(first.epoch(), null, List.of()));
             opens.complete(null);
 
+            first.awaitInStep(2, 2);
+        } finally {
+            opens.complete(null);
+        }
+    }
+
+    /** Its seeds may lead to two clusters of one name, and it talks to both until it has joined one. */
+    @Test
+    void aNewBrokerDoesNotBringTheEpochOfAnotherClusterAlong() {
+        CompletableFuture<Void> opens = new CompletableFuture<>();
+        try {
+            TestMember first = members.start(Options.first(), Extras.NONE);
+            TestMember.await("it leads", first::leads);
+            Card stranger = first.card().of(first.card().clusterId() + 1, new ReplicaId(99));
+            int epochOfStranger = first.epoch() + 100;
+            TestMember second = beginHeld(Options.joining(first), "commitlog", opens);
+            second.awaitStatus("joined=true");
+            second.tell(stranger, new News(epochOfStranger, stranger.replica(), List.of()));
+            opens.complete(null);
+
+            second.awaitJoined();
+            assertThat(second.epoch()).isLessThan(epochOfStranger);
             first.awaitInStep(2, 2);
         } finally {
             opens.complete(null);

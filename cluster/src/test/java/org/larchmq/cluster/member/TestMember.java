@@ -30,8 +30,10 @@ import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.cluster.group.GroupSettings;
+import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Release;
+import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.MemoryDisk;
@@ -264,8 +266,20 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     /** Has it hear what another broker might say. */
-    void tell(News news) {
-        loop.submit(() -> member.told(news)).syncUninterruptibly();
+    void tell(Card from, News news) {
+        loop.submit(() -> member.told(from, news)).syncUninterruptibly();
+    }
+
+    void receive(Envelope envelope) {
+        loop.submit(() -> member.received(envelope)).syncUninterruptibly();
+    }
+
+    Card card() {
+        return loop.submit(member::card).syncUninterruptibly().getNow();
+    }
+
+    int epoch() {
+        return loop.submit(() -> member.news().epoch()).syncUninterruptibly().getNow();
     }
 
     /** Asks a second question and then the status if a command is done, with nothing in between. Empty if it is not done. */

@@ -273,7 +273,8 @@ final class Leader extends Role {
         boolean isAlone = now - lease * 3 / 4 > leaseUntil();
         // a disk that refuses messages may still have room for an epoch, and only an election finds that out
         boolean isInTheWay = !hasBegun && followers.values().stream().anyMatch(each -> each.flushed() >= epochStart);
-        return now - lease > electedAt && (isAlone || isInTheWay) ? new Follower(self, null) : leaveIfDue(now);
+        long leases = isAlone ? 1 : 1 + (self.epoch() - self.end().epoch()) / 16; // a log cannot skip many epochs
+        return now - leases * lease > electedAt && (isAlone || isInTheWay) ? new Follower(self, null) : leaveIfDue(now);
     }
 
     private Role leaveIfDue(long now) {

@@ -24,7 +24,7 @@ import org.larchmq.cluster.quorum.VoterSet;
  * | candidate | asks for votes in the next epoch         | elected: leader; another one is, or time passes:       |
  * |           |                                          | follower                                               |
  * | leader    | gives its log, says what is committed    | a later epoch, handed over, no majority for 1.75       |
- * |           |                                          | leases, or no room for its epoch for a lease: follower |
+ * |           |                                          | leases, or no room for its epoch for a while: follower |
  * </pre>
  *
  * A replica that is no voter (a learner) follows and never stands. One that is repairing (see {@link Ballot}) does all this,

@@ -845,6 +845,23 @@ class QuorumScenariosTest {
         });
     }
 
+    /** A log cannot go on more than 65,536 epochs above its last entry, and each leader without room uses one up. */
+    @Test
+    void electionsBecomeRareWhileNoDiskHasRoomForAnEpoch() {
+        Story story = new Story(3, Rules::new);
+        SimulatedCluster cluster = story.cluster;
+        for (SimulatedReplica replica : cluster.replicas) replica.log.fill(true);
+        cluster.step(story.leader, () -> story.leader.quorum.handOver(story.second.id, cluster.clock(story.leader)));
+        cluster.run(3_000_000);
+        int epoch = story.leader.quorum.epoch();
+
+        cluster.run(600_000);
+
+        assertThat(story.leader.quorum.epoch() - epoch).isLessThan(30);
+        for (SimulatedReplica replica : cluster.replicas) replica.log.fill(false);
+        story.end();
+    }
+
     /** Only consumers can free the disks of the others, so somebody has to serve them. */
     @Test
     void whoIsElectedWithAFullDiskGivesWayToDisksThatOnlyRefuseMessages() {
