@@ -66,7 +66,7 @@ public final class Administrator {
         Slices slices = new Slices(shard);
         Ages ages = new Ages(shard);
         this.listings = new Listings(rooms, sessions, dispatcher, slices, ages);
-        this.messages = new MessageListing(shard, dispatcher);
+        this.messages = new MessageListing(shard, dispatcher, rooms.settings().policy());
         this.census = new Census(shard, dispatcher, rooms.settings().policy(), slices, ages);
         this.space = new SpaceReport(shard);
         this.keys = new KeyAdministration(dispatcher, new Redeliveries(dispatcher));

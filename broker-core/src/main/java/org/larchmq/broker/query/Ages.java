@@ -1,9 +1,11 @@
 package org.larchmq.broker.query;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 
 /** Finds the age of the first message that a subscription has not settled, and reads each such message once. Shard thread only. */
@@ -14,8 +16,30 @@ public final class Ages {
     /** @param places a hash of where the first messages are */
     private record Head(long places, long sinceMillis) {}
 
+    private record Reader(Subscription subscription, long queueOffset) {}
+
     public Ages(Foundation shard) {
         this.shard = shard;
+    }
+
+    /**
+     * Returns the greatest age among the subscriptions. They share their messages, so only the one that is furthest back in each
+     * priority, in the log and in memory, is read: at most 20 of them, however many there are.
+     */
+    long seconds(Destination destination) {
+        Map<Integer, Reader> furthestBack = new HashMap<>();
+        for (Subscription subscription : destination.subscriptions()) {
+            for (Stretch each : Stretch.of(subscription)) {
+                furthestBack.merge(
+                        2 * each.lane().priority() + (each.inMemory() ? 1 : 0),
+                        new Reader(subscription, each.cursor().lowWater()),
+                        (one, other) -> one.queueOffset <= other.queueOffset ? one : other);
+            }
+        }
+        return furthestBack.values().stream()
+                .mapToLong(reader -> seconds(reader.subscription, true))
+                .max()
+                .orElse(0);
     }
 
     /** Returns 0 when nothing waits, and when the age is not known and may not be read. */

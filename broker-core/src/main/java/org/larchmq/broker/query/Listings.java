@@ -1,7 +1,6 @@
 package org.larchmq.broker.query;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -131,17 +130,13 @@ public final class Listings {
     }
 
     private DestinationView view(Destination destination) {
-        long oldestSeconds = destination.subscriptions().stream()
-                .max(Comparator.comparingLong(Subscription::unsettled))
-                .map(slowest -> ages.seconds(slowest, true))
-                .orElse(0L);
         return new DestinationView(
                 address(destination),
                 destination.unsettledMessages(),
                 destination.delayedMessages(),
                 consumers(destination),
                 destination.isTopic() ? destination.subscriptions().size() : 0,
-                oldestSeconds,
+                ages.seconds(destination),
                 policy.isPaused(destination),
                 destination.kind().isTemporary(),
                 policy.isDeadLetterQueue(destination),

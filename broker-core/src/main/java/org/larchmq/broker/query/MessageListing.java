@@ -12,10 +12,12 @@ import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
@@ -34,21 +36,28 @@ public final class MessageListing {
 
     private final Foundation shard;
     private final Dispatcher dispatcher;
+    private final DestinationPolicy policy;
 
     /**
      * What to look for.
      *
-     * @param sinceMillis passes over messages sent before this time, supposing that they were sent in order; 0 for none
+     * @param sinceMillis leaves out messages sent before this time; 0 for none. Except in a queue for dead letters, the
+     *                    beginning is found by bisection, which may miss messages that stand before older ones
      * @param bodyBytes   how much of each body to copy
      */
-    public record Search(String queue, MessageFilter filter, long sinceMillis, int bodyBytes) {}
-
-    public MessageListing(Foundation shard, Dispatcher dispatcher) {
-        this.shard = shard;
-        this.dispatcher = dispatcher;
+    public record Search(String queue, MessageFilter filter, long sinceMillis, int bodyBytes) {
+        private boolean isInTime(MessageRef message) {
+            return sinceMillis <= 0 || Stretch.sinceMillis(message.buffer(), message.at()) >= sinceMillis;
+        }
     }
 
-    /** Returns what stands in place of a position so far before the end that this many messages are left, filtered or not. */
+    public MessageListing(Foundation shard, Dispatcher dispatcher, DestinationPolicy policy) {
+        this.shard = shard;
+        this.dispatcher = dispatcher;
+        this.policy = policy;
+    }
+
+    /** Returns what stands in place of a position so far before the end that at least this many messages are left, filtered or not. */
     public static String beforeLast(long messages) {
         return "last-" + messages;
     }
@@ -67,18 +76,24 @@ public final class MessageListing {
                 search.queue,
                 beforeLast.matches() ? FIRST : from,
                 search.filter,
-                (place, deliveries, message, trail) ->
-                        found.add(copy(place, deliveries, message, trail, search.bodyBytes)));
-        List<Stretch> stretches =
-                Stretch.of(Listings.find(shard.state(), false, search.queue).onlySubscription());
+                (place, deliveries, message, trail) -> {
+                    if (search.isInTime(message)) found.add(copy(place, deliveries, message, trail, search.bodyBytes));
+                });
+        Destination queue = Listings.find(shard.state(), false, search.queue);
+        List<Stretch> stretches = Stretch.of(queue.onlySubscription());
         if (beforeLast.matches()) skipAllBut(Long.parseLong(beforeLast.group(1)), stretches, messages);
-        if (search.sinceMillis > 0) skipEarlier(search.sinceMillis, stretches, messages);
+        // dead letters stand in the order in which they were given up, not in which they were sent
+        if (search.sinceMillis > 0 && !policy.isDeadLetterQueue(queue))
+            skipEarlier(search.sinceMillis, stretches, messages);
         boolean more = messages.next(limit, SLICE_BYTES);
         shard.cycle().schedule(); // renews what selectors may cost, also in an idle broker
         return new Page<>(found, more ? messages.positionAndEnd().toString() : "", Optional.empty());
     }
 
-    /** Log and memory of one priority are delivered mixed, so the last messages may be all of the one or of the other. */
+    /**
+     * Log and memory of one priority are delivered mixed. When one of them has enough messages by itself, both are cut at the same
+     * point of that order, so that what is left has no gap. When both have enough, the later cut holds.
+     */
     private static void skipAllBut(long last, List<Stretch> stretches, SelectedMessages messages) {
         for (Stretch each : stretches) {
             long later = stretches.stream()
@@ -86,10 +101,13 @@ public final class MessageListing {
                     .mapToLong(Stretch::waiting)
                     .sum();
             long skipped = each.waiting() - Math.max(0, last - later);
-            messages.skipTo(
-                    each.lane().priority(),
-                    each.inMemory(),
-                    each.firstWhere(offset -> each.cursor().unsettled(offset) >= skipped));
+            if (skipped <= 0) continue;
+            long cut = each.firstWhere(offset -> each.cursor().unsettled(offset) >= skipped);
+            for (Stretch other : stretches) {
+                if (other.lane() != each.lane()) continue;
+                messages.skipTo(
+                        other.lane().priority(), other.inMemory(), other == each ? cut : other.offsetAt(each, cut));
+            }
         }
     }
 

@@ -59,8 +59,20 @@ record Stretch(Lane lane, Cursor cursor, boolean inMemory) {
         }
     }
 
-    private static long sinceMillis(ByteBuffer buffer, int at) {
+    static long sinceMillis(ByteBuffer buffer, int at) {
         return Math.max(MessageLayout.timestampMillis(buffer, at), MessageLayout.deliveryTimeMillis(buffer, at));
+    }
+
+    /** Finds where this stretch is when delivery reaches an offset of the other stretch of the same priority. */
+    long offsetAt(Stretch other, long otherOffset) {
+        if (inMemory) return firstWhere(offset -> loggedBefore(offset) >= otherOffset);
+        return Math.min(end(), loggedBefore(other.cursor.firstUnsettledFrom(otherOffset)));
+    }
+
+    /** The offset in the log before which the message at an offset in memory is delivered; past all when there is none. */
+    private long loggedBefore(long memoryOffset) {
+        MemoryQueue.Message message = lane.inMemory().get(memoryOffset);
+        return message == null ? Long.MAX_VALUE : message.loggedBefore();
     }
 
     /** Finds by bisection the offset from which on a test holds for the waiting messages. */

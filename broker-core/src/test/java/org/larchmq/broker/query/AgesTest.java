@@ -80,4 +80,16 @@ class AgesTest extends QueryFixture {
             broker.answer(then -> client.acknowledge(true, then, new long[] {1, delivery, 1}));
         }
     }
+
+    @Test
+    void theAgeOfATopicIsTheGreatestAndNotThatOfTheLongestSubscription() {
+        broker.answer(then -> client.subscribe(1, "prices", "", 0, "", 100, then));
+        publish("prices", message());
+        broker.advance(60_000);
+        broker.answer(then -> client.subscribe(2, "prices", "", 0, "", 100, then));
+        for (int i = 0; i < 3; i++) publish("prices", message());
+        broker.answer(then -> client.acknowledge(true, then, new long[] {1, 2, 3}));
+        broker.advance(5_000);
+        assertThat(listings.destination(true, "prices").oldestSeconds()).isEqualTo(65);
+    }
 }

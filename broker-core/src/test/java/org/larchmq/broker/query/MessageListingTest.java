@@ -117,4 +117,43 @@ class MessageListingTest {
             listing.bodyPart("orders", "4L0", part).ifPresent(read::writeBytes);
         assertThat(read.toByteArray()).isEqualTo(body);
     }
+
+    @Test
+    void aDeadLetterQueueIsSearchedForATimeMessageByMessage() {
+        int deadLetters = client.queue("DLQ");
+        for (long time : List.of(1000L, 800L, 801L)) {
+            byte[] message = SimulatedClient.message(7, time, new byte[100], true, 4, 0);
+            ByteBuffer.wrap(message).putLong(MessageLayout.TIMESTAMP, time);
+            assertThat(broker.receipt(then -> client.send(deadLetters, message, then)))
+                    .isEqualTo(ErrorCode.OK);
+        }
+        var search = new MessageListing.Search("DLQ", MessageFilter.ALL, 900, 10);
+        assertThat(listing.page(search, MessageListing.FIRST, 9).items())
+                .extracting(StoredView::place)
+                .containsExactly("4L0");
+    }
+
+    @Test
+    void aListFromATimeLeavesOutEarlierMessagesThatCameLater() {
+        for (long time : List.of(1L, 10L, 11L, 12L, 2L)) send(time, true, 4);
+        assertThat(numbers(MessageListing.FIRST, 10, 2)).containsExactly(10L, 11L, 12L);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3})
+    void theLastMessagesHaveNoGapHoweverLogAndMemoryAreMixed(long seed) {
+        Random random = new Random(seed);
+        for (int i = 1; i <= 60; i++) send(i, random.nextInt(4) > 0 == i > 30, random.nextInt(2));
+        for (StoredView message : page(MessageListing.FIRST, 0, 60).items()) {
+            if (random.nextInt(4) == 0)
+                broker.answer(then -> client.admin("change purge\t1\t" + message.place() + "\torders", then));
+        }
+        List<Long> all = numbers(MessageListing.FIRST, 0, 7);
+        for (int last = 1; last <= all.size(); last++) {
+            List<Long> listed = numbers(MessageListing.beforeLast(last), 0, 7);
+            assertThat(listed)
+                    .hasSizeGreaterThanOrEqualTo(last)
+                    .isEqualTo(all.subList(all.size() - listed.size(), all.size()));
+        }
+    }
 }
