@@ -24,3 +24,16 @@ tests:
           - {labels: '{alertname="LarchMQRequestsRefused"}', value: 1}
           - {labels: '{alertname="LarchMQReplicaMissing"}', value: 1}
           - {labels: '{alertname="LarchMQStoreDamaged"}', value: 1}
+  # A cluster has two brokers of three: one alert fires, for the leader.
+  - interval: 1m
+    input_series:
+      - {series: 'larchmq_check_status{instance="a",check="replicas"}', values: 1x20}
+      - {series: 'larchmq_replicas_missing{instance="a"}', values: 1x20}
+      - {series: 'larchmq_replicas_missing{instance="b"}', values: 1x20}
+      - {series: 'larchmq_serving{instance="a"}', values: 1x20}
+      - {series: 'larchmq_serving{instance="b"}', values: 0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="LarchMQReplicaMissing",instance="a"}', value: 1}

@@ -31,7 +31,7 @@ groups:
         expr: larchmq_replicas_missing > 0 and larchmq_serving == 1
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "A replica is away or behind. See 'larchmq cluster status'."}
+        annotations: {summary: "A replica is away or behind, or the cluster has too few brokers. See 'larchmq cluster status'."}
       - alert: LarchMQStoreDamaged
         expr: larchmq_scrub_damaged_places > 0
         labels: {severity: critical}

@@ -111,14 +111,20 @@ public final class Metrics {
                     "1 when the files of TLS cannot be used.",
                     certificate.trouble().isEmpty() ? 0 : 1);
         });
-        List<ClusterView.MemberView> members =
-                reading.cluster().map(ClusterView::brokers).orElse(List.of());
         out.gauge(
                 "larchmq_replicas_missing",
-                "Brokers of the cluster that are away or behind.",
-                members.stream()
-                        .filter(member -> Set.of("away", "behind").contains(member.state()))
-                        .count());
+                "Brokers of the cluster that are away or behind, or that it lacks to have cluster.replicas.",
+                reading.cluster().map(Metrics::missingReplicas).orElse(0L));
+    }
+
+    private static long missingReplicas(ClusterView cluster) {
+        List<ClusterView.MemberView> present = cluster.brokers().stream()
+                .filter(member -> !Set.of("away", "behind").contains(member.state()))
+                .toList();
+        long replicas = present.stream()
+                .filter(member -> !member.role().equals("learner"))
+                .count();
+        return Math.max(cluster.brokers().size() - present.size(), cluster.wantedReplicas() - replicas);
     }
 
     private void vitals(Inspection.Vitals vitals) {

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Counts;
@@ -159,5 +161,29 @@ class MetricsTest {
                         check.status() != Check.Status.OK && !check.remedy().isEmpty())
                 .extracting(Check::name)
                 .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Check.Name.LEADER))); // see LeaderChecksTest
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 2",
+        "follower in step, 1",
+        "follower away, 2",
+        "learner behind, 2",
+        "follower connected;follower connected, 0",
+        "follower in step;follower in step;follower behind, 1"
+    })
+    void replicasThatWereNeverAddedAreMissingToo(String others, int missing) throws Exception {
+        String status = "cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step"
+                + others.replaceAll("(\\w+) ([^;]+);?", "\nbroker=b:1\trole=$1\tstate=$2");
+        Reading reading = new Reading(
+                Instant.EPOCH,
+                Node.Phase.SERVING,
+                100,
+                Optional.empty(),
+                Optional.empty(),
+                ClusterView.parse(status),
+                Optional.empty());
+        assertThat(new String(Metrics.ofBroker(reading, List.of()), UTF_8))
+                .contains("\nlarchmq_replicas_missing " + missing + ".0");
     }
 }
