@@ -5,6 +5,9 @@ import java.util.List;
 /** Records who did what. Safe from any thread. */
 @FunctionalInterface
 public interface Audit {
+    /** A page of events. @param next where the next page begins, whatever is recorded meanwhile; empty on the last page */
+    record Lines(List<String> lines, String next) {}
+
     /** Records an event with the current time. Never blocks and never throws. */
     void record(AuditEvent event);
 
@@ -13,10 +16,11 @@ public interface Audit {
      * target, count, result and detail. Reads files: not for an event loop.
      *
      * @param containing text that a line must contain; empty for all lines
-     * @param skip       how many such lines to leave out first
+     * @param after      {@link Lines#next} of the page before; empty for the first page
+     * @throws IllegalArgumentException when no page ends there, or its events are no longer kept
      */
-    default List<String> newest(String containing, int skip, int limit) {
-        return List.of();
+    default Lines newest(String containing, String after, int limit) {
+        return new Lines(List.of(), "");
     }
 
     /** Returns how many logins have ended in a way since the start, including those that the rate limit left out. */

@@ -21,6 +21,10 @@ final class BrokerTarget {
             description = "A broker from 'larchmq context list'; the current one if not given.")
     private String context;
 
+    boolean hasDirectory() {
+        return directory != null;
+    }
+
     /** Returns the data directory when that names the broker, and nothing answers HTTP there. */
     Optional<Path> unservedDirectory() throws IOException {
         if (directory == null || context != null) return Optional.empty();

@@ -49,6 +49,12 @@ abstract class RulesCommand implements Callable<Integer> {
     }
 
     private RuleEditor editor() throws IOException {
+        if (settings.areGiven() && !target.hasDirectory()) {
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "--host, --port, --config and --set do not choose a broker, and apply only with --data."
+                            + " Remedy: add --data DIR, or leave them out and name the broker with --context NAME");
+        }
         Path directory = target.unservedDirectory().orElse(null);
         if (directory == null) return new RulesOverHttp(target.client());
         if (Files.isDirectory(directory) && Directory.isMember(NioDisk.readOnly(directory))) {

@@ -30,6 +30,10 @@ final class SettingOptions {
     @Option(names = "--host", paramLabel = "H", description = "Short for --set network.host=H.")
     private String host;
 
+    boolean areGiven() {
+        return file != null || !settings.isEmpty() || port != null || host != null;
+    }
+
     Configuration load() {
         return load(List.of());
     }

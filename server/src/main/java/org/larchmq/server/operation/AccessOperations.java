@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Grant;
@@ -39,6 +40,7 @@ public final class AccessOperations {
             Parameter.texts("roles", "All roles that the user is to have.").optional();
     private static final Parameter<Map<String, Object>> LIMITS =
             Parameter.values("limits", "Limits to change, such as connections; 0 removes one.");
+    private static final Parameter<Boolean> ONLY_NEW = Parameter.flag("onlyNew", "Refuse to change a user who exists.");
     private static final Parameter<String> ROLE = Parameter.text("role", "The name of the role.");
     private static final Parameter<String> PERMISSIONS = Parameter.text("permissions", "Such as send,consume; or all.");
     private static final Parameter<String> PATTERN = Parameter.text("pattern", "Such as orders.#");
@@ -98,7 +100,7 @@ public final class AccessOperations {
                                                 user.limits()))),
                 changing("user set", "Add a user, or change what is given of one.")
                         .by(ADMIN)
-                        .with(USER, PASSWORD, ROLES, LIMITS)
+                        .with(USER, PASSWORD, ROLES, LIMITS, ONLY_NEW)
                         .does(AccessOperations::setUser),
                 destroying("user remove", "Remove a user.").by(ADMIN).with(USER).does(AccessOperations::removeUser),
                 reading("role list", "List roles.")
@@ -114,8 +116,7 @@ public final class AccessOperations {
                 changing("role add", "Add a role without permissions.")
                         .by(ADMIN)
                         .with(ROLE)
-                        .does(call -> change(
-                                call, "Added role '" + call.get(ROLE) + "'", rules -> rules.withRole(call.get(ROLE)))),
+                        .does(AccessOperations::addRole),
                 destroying("role remove", "Remove a role that no user has.")
                         .by(ADMIN)
                         .with(ROLE)
@@ -170,14 +171,26 @@ public final class AccessOperations {
                 + call.get(USER) + "'" + (verifier.isPresent() ? ", new password" : "")
                 + call.get(ROLES).map(roles -> ", roles " + roles).orElse("")
                 + (limits.isEmpty() ? "" : ", limits " + limits);
-        return change(
-                call,
-                summary,
-                rules -> rules.withUser(
-                        call.get(USER),
-                        user -> user.withVerifier(verifier.orElse(user.verifier()))
-                                .withRoles(call.get(ROLES).orElse(List.copyOf(user.roles())))
-                                .withLimits(limits)));
+        return change(call, summary, rules -> {
+            // decided within the change, so that only one of two callers adds the user
+            if (call.get(ONLY_NEW) && rules.findUser(call.get(USER)).isPresent()) {
+                throw AdminError.CONFLICT.because(
+                        "the user '" + call.get(USER) + "' exists already", "choose another name, or change that user");
+            }
+            return rules.withUser(
+                    call.get(USER),
+                    user -> user.withVerifier(verifier.orElse(user.verifier()))
+                            .withRoles(call.get(ROLES).orElse(List.copyOf(user.roles())))
+                            .withLimits(limits));
+        });
+    }
+
+    private static Outcome addRole(Call call) {
+        String name = call.get(ROLE);
+        boolean exists =
+                call.rules().roles().stream().anyMatch(role -> role.name().equals(name));
+        String summary = exists ? "Role '" + name + "' exists already" : "Added role '" + name + "'";
+        return change(call, summary, rules -> rules.withRole(name));
     }
 
     private static Page<GrantView> grants(Call call) {
@@ -239,10 +252,8 @@ public final class AccessOperations {
     }
 
     private static Page<AuditView> audit(Call call) {
-        List<String> lines =
-                call.services().access().audit().newest(call.get(SEARCH), call.afterNumber(), call.limit());
-        String next = lines.size() < call.limit() ? "" : Integer.toString(call.afterNumber() + lines.size());
-        return new Page<>(lines, next, Optional.empty()).map(AccessOperations::event);
+        Audit.Lines page = call.services().access().audit().newest(call.get(SEARCH), call.after(), call.limit());
+        return new Page<>(page.lines(), page.next(), Optional.empty()).map(AccessOperations::event);
     }
 
     private static AuditView event(String line) {

@@ -1,20 +1,14 @@
 package org.larchmq.server.security;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
@@ -45,7 +40,6 @@ public final class AuditFile implements Audit, AutoCloseable {
     private static final int MAX_WAITING = 10_000;
     private static final int MAX_FIELD_CHARACTERS = 1_100;
     private static final int MAX_REFUSED_FIELD_CHARACTERS = 200;
-    private static final int MAX_LINES_BACK = 20_000;
     private static final int SUMMARY_SECONDS = 60;
     private static final int FLUSH_SECONDS = 3;
 
@@ -199,31 +193,9 @@ public final class AuditFile implements Audit, AutoCloseable {
     }
 
     @Override
-    public List<String> newest(String containing, int skip, int limit) {
+    public Lines newest(String containing, String after, int limit) {
         await(this::writeWaiting);
-        int wanted = (int) Math.min(MAX_LINES_BACK, (long) skip + limit);
-        List<String> found = new ArrayList<>();
-        for (int age = 0; age < FILES && found.size() < wanted; age++)
-            found.addAll(lastLines(file(age), containing, wanted - found.size()));
-        return found.subList(Math.min(skip, found.size()), found.size());
-    }
-
-    private static Deque<String> lastLines(Path file, String containing, int most) {
-        Deque<String> last = new ArrayDeque<>();
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
-                int start = line.lastIndexOf("{\"time\":"); // a loss of power may have left part of a line before it
-                if (start >= 0 && line.endsWith("\"}") && line.contains(containing))
-                    last.addFirst(line.substring(start));
-                if (last.size() > most) last.removeLast();
-            }
-            return last;
-        } catch (NoSuchFileException e) {
-            return last;
-        } catch (IOException e) {
-            throw new UncheckedIOException("the audit file " + file + " cannot be read; check its permissions", e);
-        }
+        return AuditSearch.page(IntStream.range(0, FILES).mapToObj(this::file).toList(), containing, after, limit);
     }
 
     @Override

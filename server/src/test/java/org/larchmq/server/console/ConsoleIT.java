@@ -325,6 +325,11 @@ class ConsoleIT {
                 .type("pattern", "orders.#")
                 .confirm("Grant", "Granted");
         browser.click("Add user").type("user", "bob").type("roles", "shop").confirm("Add user", "Added");
+        browser.click("Add user")
+                .type("user", "bob")
+                .clickIn("//dialog", "Add user")
+                .sees("exists already")
+                .clickIn("//dialog", "Back");
         browser.type("user", "bob")
                 .type("destination", "orders.eu")
                 .click("Test")

@@ -1,14 +1,18 @@
 package org.larchmq.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 
@@ -50,7 +54,11 @@ class AuditFileTest {
         }
         audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
         audit.flush();
-        assertThat(audit.newest("", 0, 500)).hasSize(22).first().asString().contains("audit.omitted", "\"count\":9980");
+        assertThat(audit.newest("", "", 500).lines())
+                .hasSize(22)
+                .first()
+                .asString()
+                .contains("audit.omitted", "\"count\":9980");
         assertThat(audit.logins(AuditEvent.Result.REFUSED)).isEqualTo(10_000);
     }
 
@@ -61,15 +69,37 @@ class AuditFileTest {
         }
         audit.record(AuditEvent.refused(ALICE, AuditEvent.LOGIN, "", ""));
         audit.flush();
-        assertThat(audit.newest("2001:db8::", 0, 500)).hasSize(20);
-        assertThat(audit.newest("alice", 0, 500)).hasSize(1);
+        assertThat(audit.newest("2001:db8::", "", 500).lines()).hasSize(20);
+        assertThat(audit.newest("alice", "", 500).lines()).hasSize(1);
+    }
+
+    @Test
+    void pagesHaveEachLineOnceWhileTheFilesRotate() {
+        for (int i = 0; i < 120; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "u" + i, ""));
+        Audit.Lines page = audit.newest("", "", 30);
+        String second = page.next();
+        List<String> paged = new ArrayList<>(page.lines());
+        List<String> all = audit.newest("", "", 500).lines();
+        while (!page.next().isEmpty()) {
+            for (int i = 0; i < 70; i++) audit.record(AuditEvent.ok(ALICE, "user.set", paged.size() + "v" + i, ""));
+            page = audit.newest("", page.next(), 30);
+            paged.addAll(page.lines());
+        }
+        assertThat(paged).hasSize(120).isEqualTo(all);
+
+        for (int i = 0; i < 600; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "w" + i, ""));
+        assertThatThrownBy(() -> audit.newest("", second, 30)).hasMessageContaining("begin with the first page");
+        assertThatThrownBy(() -> audit.newest("", "30", 30)).hasMessageContaining("not the end of a page");
     }
 
     @Test
     void theFilesAreBoundedAndReadFromTheNewestLineBack() throws Exception {
         for (int i = 0; i < 600; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "u" + i, ""));
-        SecuredBroker.await(() -> !audit.newest("u599", 0, 1).isEmpty());
-        assertThat(audit.newest("", 100, 1)).singleElement().asString().contains("u499");
+        SecuredBroker.await(() -> !audit.newest("u599", "", 1).lines().isEmpty());
+        assertThat(audit.newest("", audit.newest("", "", 100).next(), 1).lines())
+                .singleElement()
+                .asString()
+                .contains("u499");
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files.mapToLong(each -> each.toFile().length()).sum()).isLessThanOrEqualTo(64 << 10);
         }
@@ -90,7 +120,7 @@ class AuditFileTest {
         audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
         for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "console", "", ""));
         audit.flush();
-        assertThat(audit.newest("user.remove", 0, 1)).hasSize(1);
+        assertThat(audit.newest("user.remove", "", 1).lines()).hasSize(1);
     }
 
     @Test
@@ -98,7 +128,7 @@ class AuditFileTest {
         audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
         for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "unsubscribe", "topic://prices", "eu"));
         audit.flush();
-        assertThat(audit.newest("user.remove", 0, 1)).hasSize(1);
+        assertThat(audit.newest("user.remove", "", 1).lines()).hasSize(1);
     }
 
     @Test
@@ -106,7 +136,7 @@ class AuditFileTest {
         audit.record(AuditEvent.ok(ALICE, "user.remove", "bob", ""));
         for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "cancel", "queue://reminders", ""));
         audit.flush();
-        assertThat(audit.newest("user.remove", 0, 1)).hasSize(1);
+        assertThat(audit.newest("user.remove", "", 1).lines()).hasSize(1);
     }
 
     @Test
@@ -119,20 +149,27 @@ class AuditFileTest {
         audit.record(AuditEvent.ok(new Caller("eve", "192.0.2.7", "tls", false), "browse", "salaries", ""));
         audit.record(AuditEvent.ok(ALICE, "message.show", "orders", ""));
         audit.flush();
-        assertThat(audit.newest("alice", 0, 500)).hasSize(2);
-        assertThat(audit.newest("eve", 0, 500)).hasSize(22);
-        assertThat(audit.newest("\"count\":980", 0, 1))
+        assertThat(audit.newest("alice", "", 500).lines()).hasSize(2);
+        assertThat(audit.newest("eve", "", 500).lines()).hasSize(22);
+        assertThat(audit.newest("\"count\":980", "", 1).lines())
                 .singleElement()
                 .asString()
                 .contains("eve", "message.show", "orders");
-        assertThat(audit.newest("salaries", 0, 1)).singleElement().asString().contains("eve", "\"count\":1,");
+        assertThat(audit.newest("salaries", "", 1).lines())
+                .singleElement()
+                .asString()
+                .contains("eve", "\"count\":1,");
     }
 
     @Test
     void looksAtManyQueuesTakeABoundedNumberOfLines() {
         for (int i = 0; i < 1_000; i++) audit.record(AuditEvent.ok(ALICE, "message.browse", "q" + i, ""));
         audit.flush();
-        assertThat(audit.newest("", 0, 500)).hasSize(41).first().asString().contains("alice", "\"*\"", "\"count\":960");
+        assertThat(audit.newest("", "", 500).lines())
+                .hasSize(41)
+                .first()
+                .asString()
+                .contains("alice", "\"*\"", "\"count\":960");
     }
 
     @Test
@@ -142,7 +179,7 @@ class AuditFileTest {
         audit.record(new AuditEvent(ALICE, "destination.purge", "orders", 700, AuditEvent.Result.FAILED, "Job 1"));
         audit.record(new AuditEvent(ALICE, "user.set", "eve", 0, AuditEvent.Result.FAILED, "no-answer"));
         audit.record(new AuditEvent(ALICE, "job.cancel", "9", 0, AuditEvent.Result.FAILED, "not-found"));
-        assertThat(audit.newest("alice", 0, 500)).hasSize(2).noneMatch(line -> line.contains("job.cancel"));
+        assertThat(audit.newest("alice", "", 500).lines()).hasSize(2).noneMatch(line -> line.contains("job.cancel"));
     }
 
     @Test
@@ -151,7 +188,7 @@ class AuditFileTest {
             for (int i = 0; i < 100; i++)
                 bounded.record(new AuditEvent(ALICE, "message.move", "orders", 1, AuditEvent.Result.FAILED, ""));
             bounded.flush();
-            assertThat(bounded.newest("alice", 0, 500)).hasSize(21);
+            assertThat(bounded.newest("alice", "", 500).lines()).hasSize(21);
         }
     }
 }

@@ -84,7 +84,7 @@ class ManagedScheduleTest {
     }
 
     private String auditOf(String user) throws Exception {
-        return String.join("\n", server.security.audit().newest(user, 0, 10));
+        return String.join("\n", server.security.audit().newest(user, "", 10).lines());
     }
 
     @Test

@@ -61,7 +61,7 @@ class OwnClientIdsTest {
             shop.setClientID(ID);
             eve.setClientID("shop/billing");
         }
-        assertThat(server.security.audit().newest("client-id", 0, 10))
+        assertThat(server.security.audit().newest("client-id", "", 10).lines())
                 .singleElement()
                 .asString()
                 .contains("\"eve\"", ID, "refused");

@@ -33,4 +33,18 @@ class RuleCommandsTest {
         assertThat(Files.readString(data.resolve("audit.jsonl")))
                 .contains("user.remove", isRunning ? "\"http\"" : "\"file\"");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user list --host=far",
+                "role add shop --port=1",
+                "permission list --config=a.yaml",
+                "user list --set=a=b"
+            })
+    void settingsWithoutADataDirectoryAreAUsageError(String command) {
+        var ran = AdministeredBroker.run(command.split(" "));
+        assertThat(ran.err()).contains("do not choose a broker", "Remedy:", "--context");
+        assertThat(ran.exitCode()).isEqualTo(2);
+    }
 }

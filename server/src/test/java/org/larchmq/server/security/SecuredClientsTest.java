@@ -207,7 +207,8 @@ class SecuredClientsTest {
             server.change(rules -> rules.grant("alice", Grant.of("send", "orders")));
             send.run();
         }
-        assertThat(String.join("\n", server.security.audit().newest("alice", 0, 10)))
+        assertThat(String.join(
+                        "\n", server.security.audit().newest("alice", "", 10).lines()))
                 .contains("SCRAM-SHA-256", "\"create\"", "queue://orders", "refused")
                 .doesNotContain("body", SecuredBroker.PASSWORD);
     }

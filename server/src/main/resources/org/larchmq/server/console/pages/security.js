@@ -24,7 +24,7 @@ function Verdict(question) {
 
 const userAction = (label, known) => action(label, 'user set', {
   title: known && ['Change ', foreign(known.user)],
-  values: known && {user: known.user},
+  values: known ? {user: known.user} : {onlyNew: true},
   fields: [
     !known && field('user', 'Name', {required: true}),
     field('password', known ? 'New password (empty keeps the old one)' : 'Password', {type: 'password', autocomplete: 'new-password'}),
