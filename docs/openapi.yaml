@@ -774,7 +774,7 @@ paths:
         in: query
         required: false
         schema:
-          description: Begin with the messages sent at this time.
+          description: Only messages sent at this time or later.
           type: string
           format: date-time
       - name: after
@@ -1352,7 +1352,7 @@ paths:
         in: query
         required: false
         schema:
-          description: Only those of this queue, or topic://NAME.
+          description: Only those of this topic, written as topic://NAME.
           type: string
           maxLength: 8192
       - name: after
@@ -2124,6 +2124,9 @@ paths:
                   description: Limits to change, such as connections; 0 removes one.
                   type: object
                   maxProperties: 250
+                onlyNew:
+                  description: Refuse to change a user who exists.
+                  type: boolean
   /api/v1/user/remove:
     post:
       operationId: user.remove

@@ -10,12 +10,17 @@ import org.larchmq.broker.session.Views.ConsumerView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SubscriptionView;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.Words;
 
 /** Operations on connections, consumers and subscriptions. */
 public final class ClientOperations {
     private static final Parameter<Optional<Address>> OF = Parameter.address(
                     "destination", "Only those of this queue, or topic://NAME.")
+            .optional();
+    private static final Parameter<Optional<Address>> OF_TOPIC = Parameter.address(
+                    "destination", "Only those of this topic, written as topic://NAME.")
+            .map(ClientOperations::checkTopic)
             .optional();
     private static final Parameter<String> SEARCH = Parameter.text(
                     "search", "Only those with this text in user, client id or address.")
@@ -36,11 +41,12 @@ public final class ClientOperations {
     static List<Operation> all() {
         return List.of(
                 reading("subscription list", "List subscriptions of topics, the one that lags most first.")
-                        .with(OF)
+                        .with(OF_TOPIC)
                         .paged()
                         .lists(
                                 SubscriptionView.class,
-                                call -> call.list(all -> all.subscriptions(filter(call), call.after(), call.limit()))),
+                                call -> call.list(all ->
+                                        all.subscriptions(filter(call.get(OF_TOPIC)), call.after(), call.limit()))),
                 destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")
                         .with(NAME, CLIENT)
                         .does(ClientOperations::unsubscribe),
@@ -69,14 +75,21 @@ public final class ClientOperations {
                         .does(ClientOperations::close));
     }
 
-    private static Listings.Filter filter(Call call) {
-        Address only = call.get(OF).orElse(null);
+    private static Address checkTopic(Address address) {
+        if (address.isTopic()) return address;
+        throw AdminError.BAD_REQUEST.because(
+                "'" + address.name() + "' names a queue, and only topics have subscriptions",
+                "write " + new Address(true, address.name()));
+    }
+
+    private static Listings.Filter filter(Optional<Address> destination) {
+        Address only = destination.orElse(null);
         return (isTopic, name) ->
                 only == null || only.isTopic() == isTopic && only.name().equals(name);
     }
 
     private static Page<ConsumerView> consumers(Call call, long connection) {
-        return call.list(all -> all.consumers(filter(call), connection, call.after(), call.limit()));
+        return call.list(all -> all.consumers(filter(call.get(OF)), connection, call.after(), call.limit()));
     }
 
     private static ConnectionView connection(Call call) {

@@ -35,8 +35,10 @@ public final class DestinationOperations {
             "destination", "A name or a pattern such as queue://orders.>, with * for one word and > for the rest.");
     private static final Parameter<String> SETTING =
             Parameter.text("setting", "Such as redelivery.maxDeliveries.", 100);
-    private static final Parameter<String> ANY_SETTING =
-            Parameter.text("setting", "The setting; all if not given.", 100).or("");
+    private static final Parameter<String> ANY_SETTING = Parameter.text(
+                    "setting", "The setting; all if not given.", 100)
+            .or("")
+            .notBlank();
     private static final Parameter<String> VALUE =
             Parameter.text("value", "As in the configuration file.", Names.MAX_NAME_BYTES);
     private static final Parameter<Optional<Address>> ANY = DESTINATION.optional();

@@ -36,10 +36,10 @@ final class JobOperations {
             Parameter.address("target", "The queue that they go to; it must exist.");
     private static final Parameter<Optional<String>> PLACE = MessageOperations.PLACE.optional();
     private static final Parameter<?>[] FILTERS = {
-        MessageOperations.SELECTOR,
+        MessageOperations.SELECTOR.notBlank(),
         MessageOperations.ORIGIN,
-        MessageOperations.ABOUT,
-        MessageOperations.CAUSE,
+        MessageOperations.ABOUT.notBlank(),
+        MessageOperations.CAUSE.notBlank(),
         PLACE,
         MessageOperations.ID
     };
@@ -141,7 +141,8 @@ final class JobOperations {
                 && call.destination(call.get(QUEUE)).consumers() > 0;
         return new Outcome(
                 "Would " + Json.word(request.change()) + " " + count + where
-                        + (someMayStay ? ", except those that consumers hold" : ""),
+                        + (someMayStay ? ", except those that consumers hold" : "")
+                        + (isRedrive && count.messages() > 0 ? "; those whose queue or subscription is gone stay" : ""),
                 count.messages(),
                 sample,
                 Optional.empty());

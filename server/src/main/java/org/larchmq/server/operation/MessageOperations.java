@@ -49,9 +49,8 @@ public final class MessageOperations {
             .optional();
     private static final Parameter<Boolean> LAST =
             Parameter.flag("last", "Show the last page of the messages that match.");
-    private static final Parameter<Optional<Long>> SINCE = Parameter.time(
-                    "since", "Begin with the messages sent at this time.")
-            .optional();
+    private static final Parameter<Optional<Long>> SINCE =
+            Parameter.time("since", "Only messages sent at this time or later.").optional();
     private static final Parameter<Long> PART = Parameter.number("part", "Which part, from 0.", 0, Integer.MAX_VALUE)
             .or(0L);
     private static final Parameter<String> TEXT = Parameter.text("text", "The body.", 128 << 10);

@@ -157,6 +157,16 @@ public record Parameter<T>(
         return new Parameter<>(name, description, schema, usual, reader, expected);
     }
 
+    /** Refuses a blank value, for a filter whose absence means "all": an unset variable of a script must not mean that. */
+    Parameter<T> notBlank() {
+        Function<Object, T> strict = value -> {
+            if (!value.toString().isBlank()) return reader.apply(value);
+            throw AdminError.BAD_REQUEST.because(
+                    "the value of '" + name + "' is empty", "give a value, or leave the parameter out to mean all");
+        };
+        return new Parameter<>(name, description, schema, otherwise, strict, expected);
+    }
+
     Parameter<Optional<T>> optional() {
         return map(Optional::of).or(Optional.empty());
     }

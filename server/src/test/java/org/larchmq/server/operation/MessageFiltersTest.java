@@ -1,6 +1,7 @@
 package org.larchmq.server.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Shop;
 import org.larchmq.server.json.Json;
@@ -72,5 +75,51 @@ class MessageFiltersTest {
 
         assertThat(outcome).containsEntry("count", 2L);
         assertThat(Json.objects(outcome.get("sample"))).hasSize(2);
+    }
+
+    @Test
+    void theDryRunOfARedriveSaysThatDeadLettersWithoutAnOriginStay() throws Exception {
+        shop.giveUp("orders", 2, "no stock");
+
+        assertThat(broker.call("message redrive", "queue", "DLQ", "dryRun", true)
+                        .get("summary"))
+                .asString()
+                .endsWith("those whose queue or subscription is gone stay");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete orders", "move orders archive", "copy orders archive", "redrive orders"})
+    void aBlankFilterDoesNotMeanAllMessages(String command) throws IOException {
+        shop.send("orders", 2);
+        broker.call("destination create", "destination", "archive");
+
+        for (String filter : List.of("--selector=", "--selector=\t", "--about=", "--cause=")) {
+            var ran = broker.larchmq(("message " + command + " --yes " + filter).split(" "));
+            assertThat(ran.err()).as(filter).contains("is empty", "Remedy:");
+        }
+        assertThat(broker.unsettled("orders")).isEqualTo(2);
+        assertThat(broker.unsettled("archive")).isZero();
+    }
+
+    @Test
+    void aBlankFilterIsRefusedForDelayedMessagesAndSettingsToo() throws IOException {
+        shop.sendDelayed("orders", 1);
+
+        for (String filter : List.of("id", "destination", "from", "before"))
+            assertThatThrownBy(() -> broker.call("schedule cancel", filter, "")).hasMessageContaining("Remedy:");
+        assertThat(broker.items("schedule list")).hasSize(1);
+        assertThat(broker.larchmq("destination", "unset", "orders", "--setting", "")
+                        .err())
+                .contains("'setting' is empty");
+    }
+
+    @Test
+    void subscriptionsOfAQueueAreRefusedWithTheNameOfTheTopic() throws IOException {
+        shop.subscribe("prices", "eu");
+
+        assertThat(broker.items("subscription list", "destination", "topic://prices"))
+                .hasSize(1);
+        assertThatThrownBy(() -> broker.call("subscription list", "destination", "prices"))
+                .hasMessageContainingAll("Remedy:", "topic://prices");
     }
 }
