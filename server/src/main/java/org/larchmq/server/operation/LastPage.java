@@ -17,7 +17,7 @@ final class LastPage {
      * Returns at most {@code limit} matches in the order of delivery; fewer if the time of the scan is over first.
      *
      * @param unsettled the length of the queue
-     * @throws org.larchmq.server.monitor.AdminException NO_ANSWER when the time is over before the first match
+     * @throws org.larchmq.server.monitor.AdminException TOO_LARGE when the time is over before the first match
      */
     static <T> List<T> find(Scan scan, Scan.Source<T> source, long unsettled, int limit) {
         List<T> found = List.of();
@@ -34,7 +34,11 @@ final class LastPage {
             if (found.size() == limit || window >= unsettled) return found;
         }
         if (!found.isEmpty()) return found;
-        throw AdminError.NO_ANSWER.because(
+        if (searched == 0) {
+            throw AdminError.TOO_LARGE.because(
+                    "the last " + Words.count(limit, "message") + " could not be read in time", "give a lower limit");
+        }
+        throw AdminError.TOO_LARGE.because(
                 "no match is among the last " + Words.count(searched, "message")
                         + ", and the time for the search is over",
                 "browse from the first message or from a time; such a search goes on page by page");

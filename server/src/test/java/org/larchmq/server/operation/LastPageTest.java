@@ -8,6 +8,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.Views.Page;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 
 /** Searches whose time is over before they have read the whole queue. */
 class LastPageTest {
@@ -24,6 +26,16 @@ class LastPageTest {
     @Test
     void thePageIsShortRatherThanFilledWithMatchesThatAreNotTheLast() {
         assertThat(find(List.of("last"))).containsExactly("last");
+    }
+
+    /** The console repeats a request that has failed with 500 or more. */
+    @Test
+    void aFirstWindowThatTakesTooLongAsksForALowerLimit() {
+        Scan.Source<String> slow = (from, most) -> new Page<>(List.of("one"), "more", Optional.empty());
+        assertThatThrownBy(() -> LastPage.find(new Scan(0), slow, 1_000, LIMIT))
+                .hasMessageContaining("the last 2 messages could not be read in time")
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.error()).isEqualTo(AdminError.TOO_LARGE));
     }
 
     @Test
