@@ -857,7 +857,7 @@ class QuorumScenariosTest {
 
         cluster.run(600_000);
 
-        assertThat(story.leader.quorum.epoch() - epoch).isLessThan(30);
+        assertThat(story.leader.quorum.epoch() - epoch).isBetween(1, 29); // rare, but a freed disk gets its turn
         for (SimulatedReplica replica : cluster.replicas) replica.log.fill(false);
         story.end();
     }
