@@ -87,17 +87,17 @@ public final class Relocation {
     private long againAtLogEnd;
     private long againAtMillis = Long.MIN_VALUE;
 
-    /** @param checkpointSoon what has a checkpoint taken before its time: only that frees what was emptied */
-    public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Runnable checkpointSoon) {
+    /** @param checkpointer frees what was emptied, and knows what other replicas still need */
+    public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Checkpointer checkpointer) {
         this.log = shard.log();
         this.state = shard.state();
         this.outcomes = state.outcomes();
         this.journal = shard.journal();
         this.cycle = shard.cycle();
         this.steps = new CopySteps(shard.loop(), log, cycle);
-        this.checkpointSoon = checkpointSoon;
+        this.checkpointSoon = checkpointer::takeSoon;
         this.clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(shard.clock().nanoTime());
-        this.pace = new RelocationPace(log, settings, clockMillis);
+        this.pace = new RelocationPace(log, settings, clockMillis, checkpointer::neededByOthers);
         this.copies = new MessageCopies(shard, dispatcher);
     }
 

@@ -31,6 +31,7 @@ final class RelocationPace {
     private final CommitLog log;
     private final CommitLogSettings settings;
     private final LongSupplier clockMillis;
+    private final LongSupplier neededByReplicas;
     private long unsettledBytes;
     private long oldestUnsettledBytes;
     private long oldestOutcomeBytes;
@@ -46,7 +47,9 @@ final class RelocationPace {
     private long endSeen;
     private long credit;
 
-    RelocationPace(CommitLog log, CommitLogSettings settings, LongSupplier clockMillis) {
+    /** @param neededByReplicas see {@link Checkpointer#keepForOthers} */
+    RelocationPace(CommitLog log, CommitLogSettings settings, LongSupplier clockMillis, LongSupplier neededByReplicas) {
+        this.neededByReplicas = neededByReplicas;
         this.log = log;
         this.settings = settings;
         this.clockMillis = clockMillis;
@@ -149,6 +152,7 @@ final class RelocationPace {
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
         if (isUrgent) return true;
+        if (isReplicaBehind()) return false;
         // a backlog that has grown since it was counted looks settled by so much, and copying it would free nothing
         long perhapsUnsettled = unsettledBytes / (COUNT_AGAIN_PART - 1);
         if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1);
@@ -165,6 +169,11 @@ final class RelocationPace {
     private boolean hasRoomForOldest(long from, boolean isUrgent) {
         return oldestUnsettledBytes <= roomWhenFull(from, isUrgent)
                 && oldestUnsettledBytes + oldestOutcomeBytes <= roomWhenFull(from, true);
+    }
+
+    /** A replica that catches up needs the disks, and would have to fetch every copy too (decision 47). */
+    private boolean isReplicaBehind() {
+        return size(neededByReplicas.getAsLong()) >= segments(1);
     }
 
     private boolean isUrgent(long from) {

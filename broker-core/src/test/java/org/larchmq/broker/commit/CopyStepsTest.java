@@ -2,6 +2,8 @@ package org.larchmq.broker.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +14,7 @@ class CopyStepsTest {
     private final SlowCommitment shard = new SlowCommitment(Flush.SYNC);
     private final CopySteps steps = new CopySteps(shard.loop, shard.log, shard.cycle);
     private int copiedMebibytes;
+    private int copiedKibibytes;
 
     @BeforeEach
     void stallTheMajority() {
@@ -24,6 +27,28 @@ class CopyStepsTest {
             copiedMebibytes++;
             if (mebibytes > 1) copy(mebibytes - 1);
         });
+    }
+
+    private void copyForEver() {
+        steps.execute(() -> {
+            shard.append(64);
+            copiedKibibytes += 64;
+            copyForEver();
+        });
+    }
+
+    /** Has clients append so many KiB before each commitment, and returns what was copied after each. */
+    private List<Integer> kibibytesCopiedBeside(int... clientKibibytes) {
+        List<Integer> copied = new ArrayList<>();
+        shard.pass(2);
+        for (int kibibytes : clientKibibytes) {
+            copiedKibibytes = 0;
+            shard.majorityHas(shard.log.endOffset());
+            shard.append(kibibytes);
+            shard.pass(2); // so short that the log appends no mark of an idle time
+            copied.add(copiedKibibytes);
+        }
+        return copied;
     }
 
     private void commitEverything() {
@@ -47,6 +72,25 @@ class CopyStepsTest {
         shard.append(9 * 1024);
         shard.pass(10);
         assertThat(copiedMebibytes).isEqualTo(2);
+    }
+
+    @Test
+    void besideLightSendersACommitmentCarriesAQuarterMebibyteOfCopies() {
+        copyForEver();
+        assertThat(kibibytesCopiedBeside(10, 10, 10)).containsExactly(256, 256, 256);
+    }
+
+    @Test
+    void besideHeavySendersTheCopiesGrowToTwiceTheirBytes() {
+        copyForEver();
+        assertThat(kibibytesCopiedBeside(10, 950, 950, 950, 950)).containsExactly(256, 512, 1024, 1920, 1920);
+    }
+
+    @Test
+    void whenSendersAreGoneTheCopiesGrowToEightMebibytesAgain() {
+        copyForEver();
+        assertThat(kibibytesCopiedBeside(10, 0, 0, 0, 0, 0, 0)) // the entries' headers count too
+                .containsExactly(256, 512, 1024, 1984, 3904, 7808, 7808);
     }
 
     @Test

@@ -10,10 +10,11 @@ import org.larchmq.store.log.CommitLogSettings;
 
 /** When it is worth it to move what waits at the beginning of the log. */
 class RelocationPaceTest {
+    private long neededByReplicas = Long.MAX_VALUE;
     private final SimulatedClock clock = new SimulatedClock();
     private final SimulatedDisk disk = new SimulatedDisk(1);
     private final RecoveredStore store = OpenStore.on(disk, clock);
-    private final RelocationPace pace = new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis);
+    private final RelocationPace pace = new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis, () -> neededByReplicas);
     private final long segment = pace.segments(1);
 
     /** Others write so much, of which nothing is needed. */
@@ -146,6 +147,16 @@ class RelocationPaceTest {
     }
 
     @Test
+    void onlyUrgentMovesGoOnWhileAReplicaIsASegmentBehind() {
+        grow(10);
+        neededByReplicas = store.log().endOffset() - segment;
+        assertThat(isWorthItWith(7)).isFalse();
+        assertThat(isWorthItWith(3)).as("urgent").isTrue();
+        neededByReplicas += segment / 2;
+        assertThat(isWorthItWith(7)).as("it has nearly caught up").isTrue();
+    }
+
+    @Test
     void movingIsUrgentWellBeforeTheLogHasTwiceWhatIsUnsettled() {
         grow(16);
         assertThat(isWorthItWith(16)).isFalse();
@@ -168,7 +179,7 @@ class RelocationPaceTest {
         var pace = new RelocationPace(
                 store.log(),
                 new CommitLogSettings(segment, 1 << 20, 1 << 16, segment, 1 << 18, 1 << 16, 1 << 16, 4),
-                clock::currentTimeMillis);
+                clock::currentTimeMillis, () -> neededByReplicas);
         grow(4.5);
         disk.capacity(0);
         clock.advanceMillis(200);
