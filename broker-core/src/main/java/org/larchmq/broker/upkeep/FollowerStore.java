@@ -111,7 +111,7 @@ public final class FollowerStore {
         // the state of one that takes over has its new epoch, which may still be taken back
         checkpointer.stateIsOf(() -> leads ? store.log().endOffset() : appliedOffset);
         if (fromLogAlone) checkpointer.startWithoutCheckpoint();
-        checkpointer.keepsTooMuchWhile(() -> keepsMoreThanLeader(checkpointer.neededByOthers()));
+        checkpointer.keepsTooMuchWhile(() -> !leads && keepsMoreThanLeader(checkpointer.neededByOthers()));
         Executor steps = step -> loop.execute(() -> asFollower(step, failed));
         SettledRows settled = new SettledRows(store.state(), steps);
         ScheduleTidying tidying = new ScheduleTidying(store.state().schedule(), steps);
@@ -125,7 +125,7 @@ public final class FollowerStore {
 
     /** A leader deletes without an entry, perhaps after the last one. A follower may have to let go of rows only then. */
     private boolean keepsMoreThanLeader(long leadersStart) {
-        return !leads && store.log().startOffset() < leadersStart && leadersStart <= appliedOffset;
+        return store.log().startOffset() < leadersStart && leadersStart <= appliedOffset;
     }
 
     private void asFollower(Runnable step, Consumer<RuntimeException> failed) {

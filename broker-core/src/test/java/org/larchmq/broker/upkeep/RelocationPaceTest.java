@@ -14,7 +14,8 @@ class RelocationPaceTest {
     private final SimulatedClock clock = new SimulatedClock();
     private final SimulatedDisk disk = new SimulatedDisk(1);
     private final RecoveredStore store = OpenStore.on(disk, clock);
-    private final RelocationPace pace = new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis, () -> neededByReplicas);
+    private final RelocationPace pace =
+            new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis, () -> neededByReplicas);
     private final long segment = pace.segments(1);
 
     /** Others write so much, of which nothing is needed. */
@@ -179,7 +180,8 @@ class RelocationPaceTest {
         var pace = new RelocationPace(
                 store.log(),
                 new CommitLogSettings(segment, 1 << 20, 1 << 16, segment, 1 << 18, 1 << 16, 1 << 16, 4),
-                clock::currentTimeMillis, () -> neededByReplicas);
+                clock::currentTimeMillis,
+                () -> neededByReplicas);
         grow(4.5);
         disk.capacity(0);
         clock.advanceMillis(200);

@@ -39,7 +39,6 @@ final class Life {
     /** What is committed is applied so often: more at once costs less, and nobody waits for it. */
     private static final long APPLY_MILLIS = 10;
 
-    private static final long PROOF_MILLIS = 1_000, PROOF_NANOS = 10_000_000;
     /** A follower's loop has nothing else to do that is urgent: two hand-overs between threads cost more. */
     private static final long QUICK_FLUSH_NANOS = 10_000_000;
 
@@ -60,6 +59,7 @@ final class Life {
     private final Checkpointer checkpointer;
     private final FollowerCheckpoints checkpoints;
     private final Quorum quorum;
+    private final ProofKeeper proof;
     private final DamageWatch damage;
 
     private ShardRuntime shard;
@@ -69,7 +69,6 @@ final class Life {
     private long troubleAt = Long.MIN_VALUE;
     private boolean applying;
     private boolean isOver;
-    private long provenAt;
     private boolean isClosed;
 
     /** Is told what the rest of the member has to know. */
@@ -112,7 +111,8 @@ final class Life {
         this.checkpoints = new FollowerCheckpoints(log, quorum, checkpointer);
         this.seenMark = quorum.mark();
         checkpointer.keepForOthers(() -> log.keepFrom(quorum));
-        loop.executeLater(this::syncProof, PROOF_MILLIS);
+        this.proof = new ProofKeeper(store.log(), quorum::mark, beside, loop);
+        proof.syncEverySecond(checkpoints::takeIfDue); // an idle follower applies nothing
         this.damage = new DamageWatch(this, store, loop, store.scrub(settings.store(), loop, place.clock()));
         log.onDamage((from, to) -> quorum.damaged(from, to, now.getAsLong()));
         damage.start();
@@ -258,7 +258,7 @@ final class Life {
         flusher.flush(store::force, failure -> {
             log.flushing(false);
             if (failure != null) throw failure;
-            keepProof();
+            proof.flushed(now.getAsLong());
             checkpointer.safeUpTo(log.safeOffset(quorum)); // what others have committed is applied before this flush
             step(() -> quorum.flushed(now.getAsLong()));
         });
@@ -279,24 +279,6 @@ final class Life {
         if (!more) return;
         applying = true;
         loop.execute(this::apply);
-    }
-
-    /** Writes down how far the log is flushed, not each time: an older proof is true as well. */
-    private void keepProof() {
-        long at = now.getAsLong();
-        if (at - provenAt < PROOF_NANOS) return;
-        provenAt = at;
-        store.log().keepProof(quorum.mark());
-    }
-
-    /** Has the proof of what was flushed outlive a loss of power. */
-    private void syncProof() {
-        store.log().keepProof(quorum.mark());
-        Flusher.beside(place.flush(), loop).flush(store.log()::syncProof, failure -> {
-            if (failure != null) throw failure;
-            loop.executeLater(this::syncProof, PROOF_MILLIS);
-        });
-        checkpoints.takeIfDue(); // an idle follower applies nothing
     }
 
     // ---- leading
@@ -350,7 +332,7 @@ final class Life {
 
         @Override
         public void flushed() {
-            keepProof();
+            proof.flushed(now.getAsLong());
             quorum.flushed(now.getAsLong());
         }
     }

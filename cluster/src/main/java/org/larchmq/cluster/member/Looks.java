@@ -11,10 +11,14 @@ final class Looks {
     private final Runnable eachSecond;
     private final Runnable look;
     private final BooleanSupplier isCalm;
-    private long count;
+    /** The place of the next look within its second. */
+    private long turn;
+
+    private long newestTimer;
+    private boolean isResting;
     private boolean isStopped;
 
-    /** @param isCalm whether one look a second is enough; asked five times a second, so it has to be cheap */
+    /** @param isCalm whether one look a second is enough; asked after each look */
     Looks(ShardLoop loop, Runnable eachSecond, Runnable look, BooleanSupplier isCalm) {
         this.loop = loop;
         this.eachSecond = eachSecond;
@@ -25,10 +29,29 @@ final class Looks {
     /** Looks now, and again and again until {@link #stop}. */
     void run() {
         if (isStopped) return;
-        loop.executeLater(this::run, LOOK_MILLIS);
-        boolean isNewSecond = count++ % LOOKS_PER_SECOND == 0;
-        if (isNewSecond) eachSecond.run();
-        if (isNewSecond || !isCalm.getAsBoolean()) look.run();
+        isResting = false;
+        if (turn == 0) eachSecond.run();
+        look.run();
+        isResting = isCalm.getAsBoolean();
+        long turns = isResting ? LOOKS_PER_SECOND - turn : 1;
+        turn = (turn + turns) % LOOKS_PER_SECOND;
+        runAfter(turns * LOOK_MILLIS);
+    }
+
+    /** Cuts a rest short, since something has happened that may have ended the calm. */
+    void hasten() {
+        if (!isResting) return;
+        isResting = false;
+        runAfter(LOOK_MILLIS);
+    }
+
+    private void runAfter(long millis) {
+        long timer = ++newestTimer; // the loop cannot cancel a timer
+        loop.executeLater(
+                () -> {
+                    if (timer == newestTimer) run();
+                },
+                millis);
     }
 
     void stop() {

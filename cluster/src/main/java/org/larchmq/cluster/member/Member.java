@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.upkeep.FollowerStore;
@@ -44,7 +45,7 @@ public final class Member implements Exchange, Life.Listener {
     private final Voting voting;
     private final Operator operator;
     private final Looks looks;
-    private final long originNanos;
+    private final LongSupplier now;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
 
     private Card self;
@@ -73,11 +74,8 @@ public final class Member implements Exchange, Life.Listener {
         this.voting = new Voting(cluster, links);
         this.operator = new Operator(cluster, health, voting, links, this::handOver);
         this.looks = new Looks(place.loop(), this::sayHowItIs, this::look, () -> contacts.isCalm(life, self, health));
-        this.originNanos = place.clock().nanoTime();
-    }
-
-    private long now() {
-        return place.clock().nanoTime() - originNanos;
+        long originNanos = place.clock().nanoTime();
+        this.now = () -> place.clock().nanoTime() - originNanos;
     }
 
     // ---- the beginning
@@ -155,7 +153,7 @@ public final class Member implements Exchange, Life.Listener {
         }
         int keptSegments = cluster.keepForReplicas();
         try {
-            var log = new LogOfLife(store, directory.async(), roster, this::now, keptSegments, links::flush);
+            var log = new LogOfLife(store, directory.async(), roster, now, keptSegments, links::flush);
             life = new Life(place, settings, front, this, log, this::nextQuorum);
         } catch (RuntimeException e) {
             failed(e); // first, since closing may fail too
@@ -169,9 +167,10 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     private Quorum nextQuorum(StoreLog log) {
-        if (life != null) return new Quorum(life.quorum(), log, now());
+        if (life != null) return new Quorum(life.quorum(), log, now.getAsLong());
         var outbox = new HandOverGate(links, front, place.loop());
-        return new Quorum(membership.identity(), log, membership, outbox, place.randomness()::nextLong, now());
+        return new Quorum(
+                membership.identity(), log, membership, outbox, place.randomness()::nextLong, now.getAsLong());
     }
 
     @Override
@@ -237,6 +236,7 @@ public final class Member implements Exchange, Life.Listener {
     }
 
     private void front(Standing standing) {
+        looks.hasten();
         boolean departs = departure != null && (leaves || departure.isOf(life) || standing.leader() == null);
         if (!departs) departure = null;
         boolean isSucceeded = life.isOver() && standing.leader() != null; // perhaps not by the one that was to lead
@@ -302,6 +302,7 @@ public final class Member implements Exchange, Life.Listener {
     public void lost(Card other) {
         health.lost(other);
         inbox.lost(other.replica());
+        looks.hasten();
         if (closed || membership == null) return;
         LOG.warn("LMQ513 The connection to the broker at {} has ended", other.address());
         if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());

@@ -212,7 +212,8 @@ final class TestMember implements Front, AutoCloseable {
 
         @Override
         public void executeLater(Runnable task, long delayMillis) {
-            if (delayMillis == Looks.LOOK_MILLIS) looks.incrementAndGet();
+            boolean isLook = task.getClass().getNestHost() == Looks.class;
+            if (isLook) looks.addAndGet(delayMillis / Looks.LOOK_MILLIS);
             var timer = loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
             timers.keySet().removeIf(Future::isDone);
             if (delayMillis <= TimeUnit.SECONDS.toMillis(HURRIED_SECONDS)) timers.put(timer, task);
