@@ -20,6 +20,7 @@ public final class CopySteps {
     private long portionBytes = LARGEST_PORTION_BYTES;
     private long portionFrom;
     private long appendedBytes;
+    private boolean hurries;
 
     public CopySteps(ShardLoop loop, CommitLog log, CommitCycle cycle) {
         this.loop = loop;
@@ -31,6 +32,11 @@ public final class CopySteps {
     /** Has a step run after what the loop has at hand, unless the shard is ending by then. The step handles its own failures. */
     public void execute(Runnable step) {
         loop.execute(() -> runOrWait(step));
+    }
+
+    /** Says whether the next portions are to grow to the largest size, whatever senders lose by it. */
+    public void hurry(boolean isWanted) {
+        hurries = isWanted;
     }
 
     private void runOrWait(Runnable step) {
@@ -53,7 +59,7 @@ public final class CopySteps {
     /** A portion at most doubles: what others appended while there was nothing to copy says little about their pace. */
     private void beginPortion() {
         long othersBytes = log.endOffset() - portionFrom - appendedBytes;
-        long wantedBytes = 2 * (othersBytes == 0 ? portionBytes : Math.min(portionBytes, othersBytes));
+        long wantedBytes = 2 * (othersBytes == 0 || hurries ? portionBytes : Math.min(portionBytes, othersBytes));
         portionBytes = Math.max(SMALLEST_PORTION_BYTES, Math.min(LARGEST_PORTION_BYTES, wantedBytes));
         portionFrom = log.endOffset();
         appendedBytes = 0;

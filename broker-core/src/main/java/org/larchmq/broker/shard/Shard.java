@@ -119,7 +119,8 @@ public final class Shard {
         policy.onAdvance(cycle::schedule);
         this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
         checkpointer.onFlushWanted(cycle::schedule);
-        checkpointer.onSegmentsDeleted(new Relocation(core, dispatcher, store.logSettings(), checkpointer)::start);
+        checkpointer.onSegmentsDeleted(
+                new Relocation(core, dispatcher, store.logSettings(), checkpointer::takeSoon)::start);
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
         this.delayed = new DelayedDelivery(core);
         this.expiry = new ExpirySweep(core, dispatcher);

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * are moved too. Works in small steps after a checkpoint, beside everything else. Shard thread only.
  *
  * <p>It goes round and round, always at the oldest segment. While the settled part of the log is larger than a segment and a
- * seventh of the unsettled part, a byte is moved for each that others write. When it is larger than a segment and three
+ * seventh of the unsettled part, a byte is moved for each that others write, unless a replica is catching up. When it is larger than a segment and three
  * quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for three that it frees.
  * So the log has at most twice the unsettled bytes and a few segments, as long as moving keeps up with the senders.
  */
@@ -87,17 +87,17 @@ public final class Relocation {
     private long againAtLogEnd;
     private long againAtMillis = Long.MIN_VALUE;
 
-    /** @param checkpointer frees what was emptied, and knows what other replicas still need */
-    public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Checkpointer checkpointer) {
+    /** @param checkpointSoon what has a checkpoint taken before its time: only that frees what was emptied */
+    public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Runnable checkpointSoon) {
         this.log = shard.log();
         this.state = shard.state();
         this.outcomes = state.outcomes();
         this.journal = shard.journal();
         this.cycle = shard.cycle();
         this.steps = new CopySteps(shard.loop(), log, cycle);
-        this.checkpointSoon = checkpointer::takeSoon;
+        this.checkpointSoon = checkpointSoon;
         this.clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(shard.clock().nanoTime());
-        this.pace = new RelocationPace(log, settings, clockMillis, checkpointer::neededByOthers);
+        this.pace = new RelocationPace(log, settings, clockMillis);
         this.copies = new MessageCopies(shard, dispatcher);
     }
 
@@ -156,6 +156,7 @@ public final class Relocation {
             return;
         }
         if (pace.isFullWithRoomForAll(from)) includeLargeMessages();
+        steps.hurry(pace.isLate(from));
         lanes.clear();
         delayed.clear();
         halves.clear();

@@ -15,6 +15,8 @@ final class RelocationPace {
     private static final int MOST_SEGMENTS = 1;
     /** What may be settled for each unsettled byte. Below 1, so that a log whose cleaning lags stays below twice the unsettled. */
     private static final double URGENT_SHARE = 0.75;
+    /** What may be settled, for each unsettled byte and in segments, before the copies stop sparing senders. */
+    private static final double LATE_SHARE = 0.875, LATE_SEGMENTS = 1.5;
     /** What others have written and nothing was moved for counts up to so much, in segments. */
     private static final int CREDIT_SEGMENTS = 4;
     /** The count of what is unsettled holds while the log grows by less than this part of it. */
@@ -31,7 +33,6 @@ final class RelocationPace {
     private final CommitLog log;
     private final CommitLogSettings settings;
     private final LongSupplier clockMillis;
-    private final LongSupplier neededByReplicas;
     private long unsettledBytes;
     private long oldestUnsettledBytes;
     private long oldestOutcomeBytes;
@@ -46,10 +47,9 @@ final class RelocationPace {
 
     private long endSeen;
     private long credit;
+    private long replicaReadSeen;
 
-    /** @param neededByReplicas see {@link Checkpointer#keepForOthers} */
-    RelocationPace(CommitLog log, CommitLogSettings settings, LongSupplier clockMillis, LongSupplier neededByReplicas) {
-        this.neededByReplicas = neededByReplicas;
+    RelocationPace(CommitLog log, CommitLogSettings settings, LongSupplier clockMillis) {
         this.log = log;
         this.settings = settings;
         this.clockMillis = clockMillis;
@@ -146,16 +146,16 @@ final class RelocationPace {
     boolean isWorthIt(long from, long movedInRun) {
         long settled = size(from) - unsettledBytes;
         boolean isUrgent = isUrgent(from);
+        boolean sparesReplica = hasReplicaCaughtUpFurther();
         if (!log.acceptsMessages()) {
             // a full disk has little room for this, and nothing else makes room on it
             return movedInRun == 0 && settled > segments(1) && hasRoomForOldest(from, isUrgent);
         }
         if (movedInRun >= segments(1)) return false; // a checkpoint frees what was emptied, then it goes on
         if (isUrgent) return true;
-        if (isReplicaBehind()) return false;
         // a backlog that has grown since it was counted looks settled by so much, and copying it would free nothing
         long perhapsUnsettled = unsettledBytes / (COUNT_AGAIN_PART - 1);
-        if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1);
+        if (settled > segments(LEFT_ALONE_SEGMENTS) + perhapsUnsettled) return credit >= segments(1) && !sparesReplica;
         credit = Math.min(credit, 0); // the bytes that built a backlog must not pay for copying it while it is drained
         return false;
     }
@@ -171,9 +171,21 @@ final class RelocationPace {
                 && oldestUnsettledBytes + oldestOutcomeBytes <= roomWhenFull(from, true);
     }
 
-    /** A replica that catches up needs the disks, and would have to fetch every copy too (decision 47). */
-    private boolean isReplicaBehind() {
-        return size(neededByReplicas.getAsLong()) >= segments(1);
+    /**
+     * Whether a replica that is a segment behind has fetched entries since the last call. It needs the disks, and would have to
+     * fetch every copy too (decision 47).
+     */
+    private boolean hasReplicaCaughtUpFurther() {
+        if (!log.isReplica()) return false;
+        long before = replicaReadSeen;
+        replicaReadSeen = log.replica().readFromFilesTo();
+        return replicaReadSeen != before && size(replicaReadSeen) >= segments(1);
+    }
+
+    /** Whether the log is so near its bound, or the disk so full, that the copies go before the senders. */
+    boolean isLate(long from) {
+        double mostSettled = LATE_SHARE * unsettledBytes + LATE_SEGMENTS * segments(1);
+        return size(from) - unsettledBytes > mostSettled || log.spacePressure() > 0;
     }
 
     private boolean isUrgent(long from) {

@@ -94,6 +94,13 @@ class CopyStepsTest {
     }
 
     @Test
+    void copiesThatHurryDoNotShrinkForSenders() {
+        copyForEver();
+        steps.hurry(true);
+        assertThat(kibibytesCopiedBeside(10, 10)).containsExactly(7808, 7808);
+    }
+
+    @Test
     void aStepThatIsQueuedAtAStopNeverRuns() {
         copy(1);
         shard.cycle.quiesce();

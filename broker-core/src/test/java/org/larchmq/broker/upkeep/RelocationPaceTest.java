@@ -10,12 +10,10 @@ import org.larchmq.store.log.CommitLogSettings;
 
 /** When it is worth it to move what waits at the beginning of the log. */
 class RelocationPaceTest {
-    private long neededByReplicas = Long.MAX_VALUE;
     private final SimulatedClock clock = new SimulatedClock();
     private final SimulatedDisk disk = new SimulatedDisk(1);
     private final RecoveredStore store = OpenStore.on(disk, clock);
-    private final RelocationPace pace =
-            new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis, () -> neededByReplicas);
+    private final RelocationPace pace = new RelocationPace(store.log(), store.logSettings(), clock::currentTimeMillis);
     private final long segment = pace.segments(1);
 
     /** Others write so much, of which nothing is needed. */
@@ -148,13 +146,42 @@ class RelocationPaceTest {
     }
 
     @Test
-    void onlyUrgentMovesGoOnWhileAReplicaIsASegmentBehind() {
+    void onlyUrgentMovesGoOnWhileAReplicaCatchesUp() {
         grow(10);
-        neededByReplicas = store.log().endOffset() - segment;
+        long replicaEnd = fetch(0);
         assertThat(isWorthItWith(7)).isFalse();
+        fetch(replicaEnd);
         assertThat(isWorthItWith(3)).as("urgent").isTrue();
-        neededByReplicas += segment / 2;
-        assertThat(isWorthItWith(7)).as("it has nearly caught up").isTrue();
+    }
+
+    @Test
+    void aReplicaThatGetsNoFurtherHoldsNothingUp() {
+        grow(10);
+        fetch(0);
+        assertThat(isWorthItWith(7)).isFalse();
+        fetch(0);
+        assertThat(isWorthItWith(7)).as("its disk may be full").isTrue();
+    }
+
+    @Test
+    void theLogOfABrokerAloneDoesNotBecomeAReplica() {
+        grow(10);
+        isWorthItWith(7);
+        assertThat(store.log().isReplica()).isFalse();
+    }
+
+    /** Reads as a leader does for a replica, and returns where that goes on. */
+    private long fetch(long from) {
+        return store.log().replica().read(from, 1 << 16).to();
+    }
+
+    @Test
+    void movingStopsSparingSendersBeforeTheLogHasTwiceWhatIsUnsettled() {
+        grow(29);
+        assertThat(isWorthItWith(15)).isTrue();
+        assertThat(pace.isLate(0)).isFalse();
+        grow(0.8);
+        assertThat(pace.isLate(0)).isTrue();
     }
 
     @Test
@@ -180,8 +207,7 @@ class RelocationPaceTest {
         var pace = new RelocationPace(
                 store.log(),
                 new CommitLogSettings(segment, 1 << 20, 1 << 16, segment, 1 << 18, 1 << 16, 1 << 16, 4),
-                clock::currentTimeMillis,
-                () -> neededByReplicas);
+                clock::currentTimeMillis);
         grow(4.5);
         disk.capacity(0);
         clock.advanceMillis(200);

@@ -15,8 +15,7 @@ final class ProofKeeper {
     private final Flusher flusher;
     private final ShardLoop loop;
     private long writtenAtNanos;
-    private long syncedOffset = -1;
-    private long syncedMark = -1;
+    private long syncedChanges = -1;
 
     /** @param mark up to where the log is committed */
     ProofKeeper(ReplicaLog log, LongSupplier mark, Flusher flusher, ShardLoop loop) {
@@ -40,11 +39,10 @@ final class ProofKeeper {
 
     private void sync(Runnable afterEach) {
         log.keepProof(mark.getAsLong());
-        if (log.flushedOffset() == syncedOffset && log.mark() == syncedMark) {
+        if (log.proofChanges() == syncedChanges) {
             syncEverySecond(afterEach);
         } else {
-            syncedOffset = log.flushedOffset();
-            syncedMark = log.mark();
+            syncedChanges = log.proofChanges();
             flusher.flush(log::syncProof, failure -> {
                 if (failure != null) throw failure;
                 syncEverySecond(afterEach);

@@ -28,6 +28,7 @@ final class FlushProof implements AutoCloseable {
     private final ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
     private final EntryChecksum checksum = EntryChecksum.crc32c();
     private long number;
+    private long changes;
     private long flushedOffset;
     private long mark;
 
@@ -96,6 +97,11 @@ final class FlushProof implements AutoCloseable {
         return number;
     }
 
+    /** How many of the proofs that this object has written differed from the one before. */
+    long changes() {
+        return changes;
+    }
+
     private static String path(String directory) {
         return directory + "/flushed";
     }
@@ -117,6 +123,7 @@ final class FlushProof implements AutoCloseable {
     /** Writes what is true now. It outlives this process, and after {@link #sync} a loss of power. */
     void write(long newFlushedOffset, long newMark) {
         number++;
+        if (newFlushedOffset != flushedOffset || newMark != mark) changes++;
         flushedOffset = newFlushedOffset;
         mark = newMark;
         slot.clear();

@@ -24,6 +24,7 @@ public final class ReplicaLog {
     private final RangeReader reader;
     private final LogMender mender;
     private ReadAhead readAhead; // null for none
+    private long readFromFilesTo;
 
     ReplicaLog(
             SegmentFiles files,
@@ -130,8 +131,15 @@ public final class ReplicaLog {
         LogRange recent = appender.copyOfTail(from, maxBytes); // what a leader gives to followers, mostly
         if (recent != null) return recent;
         LogRange stored = reader.read(from, appender.writtenOffset(), maxBytes);
-        if (stored != null && readAhead != null) readAhead.after(stored, appender.writtenOffset());
+        if (stored == null) return null;
+        readFromFilesTo = stored.to();
+        if (readAhead != null) readAhead.after(stored, appender.writtenOffset());
         return stored;
+    }
+
+    /** Where the last range ends that {@link #read} did not find in memory; 0 before any. It moves while a replica catches up. */
+    public long readFromFilesTo() {
+        return readFromFilesTo;
     }
 
     /** Names a thread that fetches from the disk what {@link #read} is likely to need soon. It must never be interrupted. */
@@ -276,6 +284,11 @@ public final class ReplicaLog {
     public void keepProof(long mark) {
         boolean isEmpty = files.last() == null; // then no file says where it is to begin, and recovery finds nothing
         proof.write(isEmpty ? 0 : flushedOffset(), Math.max(mark, proof.mark()));
+    }
+
+    /** How many times the proof has said something new since the log was opened. */
+    public long proofChanges() {
+        return proof.changes();
     }
 
     /** Has the proof outlive a loss of power. */
