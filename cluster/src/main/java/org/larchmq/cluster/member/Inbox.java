@@ -11,6 +11,7 @@ import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.Message;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.store.log.ReplicaLog;
 
 /**
  * Passes what other brokers say to the current life, and keeps what the next life must not miss. A life is null while the store
@@ -18,7 +19,7 @@ import org.larchmq.cluster.quorum.ReplicaId;
  */
 final class Inbox {
     /** Half of the step that the log allows from one entry to the next, which leaves room for elections. */
-    private static final int MOST_EPOCHS_AHEAD = 1 << 15;
+    private static final int MOST_EPOCHS_AHEAD = ReplicaLog.LARGEST_EPOCH_STEP / 2;
 
     private static final News OF_NOBODY = new News(0, null, List.of());
 

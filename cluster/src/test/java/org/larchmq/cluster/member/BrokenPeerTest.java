@@ -50,6 +50,7 @@ class BrokenPeerTest {
 
             assertThat(first.epoch()).isLessThan(farAhead);
             log.await("LMQ502", liar.address(), "epoch " + farAhead, "Remedy");
+            log.await("LMQ513", liar.address());
             TestMembers.settled(List.of(first, second));
         }
     }

@@ -15,6 +15,9 @@ import org.larchmq.store.io.StoreException;
  * the log anew. Owner thread only.
  */
 public final class ReplicaLog {
+    /** By how much the epoch of an entry may exceed that of the entry before it. */
+    public static final int LARGEST_EPOCH_STEP = EntryFormat.LARGEST_EPOCH_STEP;
+
     private final SegmentFiles files;
     private final LogAppender appender;
     private final LogCopier copier;
