@@ -39,7 +39,7 @@ final class FailoverLoop extends Rig {
     @Override
     void run() throws Exception {
         HistoryWriter history = openHistory("failover-loop");
-        BrokerProcess.Spec broker = broker(work.resolve("data"));
+        BrokerProcess.Spec broker = broker(work.resolve("data"), MixedLoad.WITHOUT_WAITS);
         String url = "failover:(" + broker.url() + ")?initialReconnectDelay=50ms&maxReconnectDelay=500ms";
         BrokerProcess running = startBroker(broker);
         var load = new SteadyLoad(

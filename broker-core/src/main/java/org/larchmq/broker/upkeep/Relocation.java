@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * are moved too. Works in small steps after a checkpoint, beside everything else. Shard thread only.
  *
  * <p>It goes round and round, always at the oldest segment. While the settled part of the log is larger than a segment and a
- * seventh of the unsettled part, a byte is moved for each that others write, unless a replica is catching up. When it is larger than a segment and three
- * quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for three that it frees.
+ * seventh of the unsettled part, a byte is moved for each that others write, unless a replica is catching up. When it is larger
+ * than a segment and three quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for
+ * three that it frees.
  * So the log has at most twice the unsettled bytes and a few segments, as long as moving keeps up with the senders.
  */
 public final class Relocation {
