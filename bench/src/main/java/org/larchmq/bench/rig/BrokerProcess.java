@@ -236,7 +236,7 @@ final class BrokerProcess implements AutoCloseable {
     void stop(Duration limit) throws InterruptedException {
         List<ProcessHandle> children = process.descendants().toList();
         children.forEach(ProcessHandle::destroy); // strace ends with the JVM it runs
-        if (children.isEmpty()) process.destroy();
+        if (children.isEmpty()) process.toHandle().destroy(); // Process.destroy would close its output
         if (awaitEnd(limit)) return;
         kill();
         throw new RigException("the broker did not stop within " + limit + " of SIGTERM:\n" + lastLines(15));

@@ -40,6 +40,10 @@ final class Departure {
         return life == other;
     }
 
+    boolean hasSuccessor() {
+        return next != null;
+    }
+
     /** Ends when this broker leads no more, or could not find another leader in time; whether everything was kept. */
     CompletableFuture<Boolean> left() {
         return left;

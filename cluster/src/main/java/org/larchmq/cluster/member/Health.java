@@ -39,8 +39,13 @@ final class Health {
     /** What another broker has said lately. */
     private static final class Seen {
         private final ClockOffset clock = new ClockOffset();
+        private final long sinceNanos;
         private Vitals last;
         private long behindBytes;
+
+        Seen(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
 
         void heard(Vitals vitals, Clock own, long ownLogEnd) {
             last = vitals;
@@ -53,7 +58,8 @@ final class Health {
 
     /** @param life null while the store has not been opened */
     void heard(Card other, Vitals vitals, Life life) {
-        others.computeIfAbsent(other.replica(), id -> new Seen()).heard(vitals, place.clock(), logEnd(life));
+        others.computeIfAbsent(other.replica(), id -> new Seen(place.clock().nanoTime()))
+                .heard(vitals, place.clock(), logEnd(life));
         if (life == null || vitals.safeOffset() < 0) return;
         heardOffsets.put(other.replica(), vitals.safeOffset());
         heardOffsets.keySet().retainAll(life.quorum().voters().ids());
@@ -123,6 +129,12 @@ final class Health {
     long behindBytes(ReplicaId other) {
         Seen seen = others.get(other);
         return seen == null ? 0 : seen.behindBytes;
+    }
+
+    /** For how long another broker has been heard without a break; 0 while it is not. */
+    long connectedNanos(ReplicaId other) {
+        Seen seen = others.get(other);
+        return seen == null ? 0 : place.clock().nanoTime() - seen.sinceNanos;
     }
 
     /** Whether it is not known yet if a broker's clock agrees with this one's. */

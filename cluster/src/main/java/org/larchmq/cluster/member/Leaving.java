@@ -12,6 +12,11 @@ import org.slf4j.LoggerFactory;
 final class Leaving {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
     private static final long LONGEST_NANOS = 5_000_000_000L, LOOK_MILLIS = 1;
+    /**
+     * How long a broker stays after it has handed over. It sends late clients on, and neither its going nor the start that
+     * follows takes a processor from the takeover, for which all clients wait.
+     */
+    private static final long LINGER_MILLIS = 500;
 
     private final Workplace place;
     private final Life life;
@@ -40,7 +45,9 @@ final class Leaving {
         if (takesOver && place.clock().nanoTime() - untilNanos < 0) {
             place.loop().executeLater(() -> afterTakeover(untilNanos), LOOK_MILLIS);
         } else if (!life.isOver() && life.shard() != null) {
-            handOver.get().left().thenAccept(left::complete);
+            Departure departure = handOver.get();
+            long lingerMillis = departure.hasSuccessor() ? LINGER_MILLIS : 0;
+            departure.left().thenAccept(kept -> place.loop().executeLater(() -> left.complete(kept), lingerMillis));
         } else {
             endWithoutShard();
         }

@@ -89,6 +89,10 @@ final class Reports {
                     + " Start all others, above all the one that joined last; if they are gone for good, see"
                     + " 'larchmq cluster recover'";
         }
+        if (voters.size() == 0 && members.size() > 1) {
+            return "this broker has no log yet, and waits until another one leads; try again in a moment. If that lasts,"
+                    + " ask one of the others for its status";
+        }
         if (life.quorum().isRepairing() && voters.size() <= 1) {
             return "this replica is new or has lost a part of its log, and knows no other that could lead. Start the others;"
                     + " if there are none, stop it and see 'larchmq cluster recover'";

@@ -13,6 +13,9 @@ import org.larchmq.cluster.quorum.VoterSet;
  * hand over to each other in turn. Made for one decision, on the shard's loop.
  */
 record Succession(Life life, Card self, Links links, Health health) {
+    /** A broker that has been back for less is still busy with its start, or may fail again. */
+    private static final long SETTLED_NANOS = 10_000_000_000L;
+
     /** The best comes first. */
     private enum Rank {
         FIT,
@@ -26,7 +29,11 @@ record Succession(Life life, Card self, Links links, Health health) {
     Optional<ReplicaId> best() {
         return voters().without(self.replica()).ids().stream()
                 .filter(voter -> links.card(voter) != null && life.quorum().isInStep(voter, life.now()))
-                .min(Comparator.comparing(this::rankOf));
+                .min(Comparator.comparing(this::rankOf).thenComparingLong(this::unsettledNanos));
+    }
+
+    private long unsettledNanos(ReplicaId other) {
+        return Math.max(0, SETTLED_NANOS - health.connectedNanos(other));
     }
 
     /** Returns a voter that should lead instead of this broker. @param wantsToGo for another reason than its settings */
