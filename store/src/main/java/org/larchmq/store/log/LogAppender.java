@@ -97,6 +97,7 @@ final class LogAppender {
     /** Says that everything before an offset is durable now. One thread at a time. */
     void flushed(long physicalOffset) {
         flushedOffset = physicalOffset;
+        space.flushed(physicalOffset);
     }
 
     int lastEntrySizeBytes() {

@@ -12,9 +12,10 @@ import org.larchmq.store.io.Machine;
 import org.larchmq.store.io.StoreException;
 
 /**
- * Keeps written and synced space ahead of the append position, so that the owner never grows a file and a flush never
- * pays for metadata. Works in the background in slices, each synced; the owner prepares space itself only when it has
- * used up all of it, or copies in bulk. Also watches the free space of the disk. The owner calls everything but {@link #run}.
+ * Keeps written and synced space ahead of the append position, so that the owner never grows a file and a small flush never
+ * pays for metadata. Works in the background in slices, each synced unless the next flush is large anyway; the owner prepares
+ * space itself only when it has used up all of it, or copies in bulk. Also watches the free space of the disk. The owner calls
+ * everything but {@link #run} and {@link #flushed}.
  *
  * <p>A full disk is no failure here: nothing is lost, and the owner meets it when the space is used up. Every other
  * failure ends the log, on whatever thread it happens: the entries that are being flushed meanwhile are in the same
@@ -37,6 +38,7 @@ final class SpaceAhead {
     private volatile Segment current;
     private volatile Segment next;
     private volatile long appendedTo;
+    private volatile long flushedTo;
     private volatile StoreException problem;
     private boolean closed; // guarded by this
     private volatile long usableBytes; // of the disk, when last looked at
@@ -57,8 +59,13 @@ final class SpaceAhead {
     /** Keeps space after an offset of a segment from now on. The segment is null in an empty log. */
     void follow(Segment segment, long endOffset) {
         current = segment;
-        appendedTo = endOffset;
+        appendedTo = flushedTo = endOffset;
         topUp(endOffset);
+    }
+
+    /** Notes that the entries before an offset are durable. Any thread. */
+    void flushed(long physicalOffset) {
+        flushedTo = physicalOffset;
     }
 
     /** Has space prepared in the background when less than half of what is wanted is left. Cheap. */
@@ -262,7 +269,12 @@ final class SpaceAhead {
     }
 
     private void extend(Segment segment) {
-        extend(segment, segment.endOffset(), true);
+        extend(segment, segment.endOffset(), !isNextFlushLarge());
+    }
+
+    /** Beside a large flush the metadata cost nothing, while synced zeros would double what the disk writes (decision 48). */
+    private boolean isNextFlushLarge() {
+        return appendedTo - flushedTo > settings.allocateAheadBytes();
     }
 
     private void extend(Segment segment, long atMostTo, boolean syncs) {
