@@ -140,8 +140,18 @@ public final class NioDisk implements Disk {
         if (readOnly)
             throw NioFailures.of(new NoSuchFileException(path.toString()), path.toString(), StoreException.NO_OFFSET);
         run(directory, () -> Files.createDirectories(path));
-        for (Path parent = path.getParent(); parent != null && parent.startsWith(root); parent = parent.getParent()) {
-            sync(parent);
+        for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
+            if (parent.startsWith(root)) sync(parent);
+            else syncIfPossible(parent); // the data directory may be as new
+        }
+    }
+
+    /** A directory above the data directory may be unreadable, or on a file system that cannot be flushed. */
+    private void syncIfPossible(Path directory) {
+        try {
+            sync(directory);
+        } catch (StoreException e) {
+            LOG.debug("The directory {} was not flushed", directory, e);
         }
     }
 

@@ -369,10 +369,10 @@ public final class CommitLog implements AutoCloseable {
     @Override
     public void close() {
         try {
+            space.close(); // first, so that the marker makes no half-prepared segment durable
             if (recovered && !failure.isSet() && !appender.isEntryOpen() && !applying) closeCleanly();
         } finally {
             failure.set(failure.stopped("the log was closed", null));
-            space.close();
             files.close();
             if (proof != null) proof.close();
         }

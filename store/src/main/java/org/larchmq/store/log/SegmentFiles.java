@@ -218,6 +218,8 @@ final class SegmentFiles implements AutoCloseable {
         if (!notFirst) return append(created);
         Segment begun = created.notFirst();
         writeHeader(begun);
+        // entries that outlived this flag in a loss of power would pass for a head, and the real one could be deleted
+        begun.force(false);
         return append(begun);
     }
 
@@ -280,11 +282,15 @@ final class SegmentFiles implements AutoCloseable {
         retiredInDoubt = false;
     }
 
-    /** Deletes every segment from an index on; durable after {@link #sync}. */
+    /**
+     * Deletes every segment from an index on; durable after {@link #sync}. The last one goes first, and each durably: one that
+     * outlived those before it would pass for the beginning of the log, or for a proof of damage.
+     */
     void deleteFrom(int index) {
         Segment[] now = segments;
         segments = Arrays.copyOf(now, index);
         for (int i = now.length - 1; i >= index; i--) {
+            sync(); // also for a prepared segment that was deleted before
             copies.delete(now[i]);
             now[i].delete(disk);
         }

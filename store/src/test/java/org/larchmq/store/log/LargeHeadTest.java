@@ -36,7 +36,7 @@ class LargeHeadTest {
 
     @Test
     void aLogWhoseFirstSegmentsWereDeletedBeginsWithAWholeHeadWheneverThePowerGoes() {
-        for (int seed = 1; seed <= 400; seed++) {
+        for (int seed = 1; seed <= 3_000; seed++) {
             Random random = new Random(seed);
             int entries = random.nextInt(3) == 0 ? random.nextInt(150) : random.nextInt(20);
             SimulatedDisk disk = new SimulatedDisk(seed);

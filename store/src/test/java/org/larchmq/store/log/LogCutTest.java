@@ -1,10 +1,13 @@
 package org.larchmq.store.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.larchmq.store.io.PowerLoss;
 
 /** What is cut off a log never comes back, and what stands before the cut stays. */
 class LogCutTest {
@@ -33,6 +36,18 @@ class LogCutTest {
             assertThat(log.disk.afterPowerLoss().list("commitlog"))
                     .as("seed %d", seed)
                     .containsExactly(Segment.fileName(0));
+        }
+    }
+
+    @Test
+    void noSegmentOutlivesAnEarlierOneWhenThePowerGoesDuringACut() {
+        for (long seed = 1; seed <= 200; seed++) {
+            SegmentFixture log = threeSegments(seed);
+            List<String> all = log.disk.list("commitlog");
+            log.disk.losePowerAtWrite(1 + seed % 6);
+            assertThatThrownBy(() -> LogCut.discardAfter(log.files, 0)).isInstanceOf(PowerLoss.class);
+            List<String> left = log.disk.afterPowerLoss().list("commitlog");
+            assertThat(left).as("seed %d", seed).isEqualTo(all.subList(0, left.size()));
         }
     }
 

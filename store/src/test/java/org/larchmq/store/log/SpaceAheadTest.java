@@ -47,6 +47,23 @@ class SpaceAheadTest {
     }
 
     @Test
+    void zerosAreNotSyncedWhileALargeFlushIsToCome() {
+        SpaceAhead space = following(tasks::add);
+        Segment segment = files.last();
+        runTasks();
+        disk.forget();
+        space.topUp(64 + AHEAD_BYTES + 8);
+        runTasks();
+        assertThat(disk.changes()).containsOnly("write " + segment.path());
+
+        space.flushed(segment.allocatedTo() - 8);
+        space.topUp(segment.allocatedTo() - 8);
+        disk.forget();
+        runTasks();
+        assertThat(disk.changes()).startsWith("write " + segment.path(), "force " + segment.path());
+    }
+
+    @Test
     void theNextSegmentIsReadyBeforeTheCurrentOneIsFull() {
         SpaceAhead space = following(tasks::add);
         runTasks();
@@ -59,6 +76,26 @@ class SpaceAheadTest {
         assertThat(disk.changes()).as("nothing is left to do").isEmpty();
         assertThat(next.baseOffset()).isEqualTo(SEGMENT_BYTES);
         assertThat(files.last()).isSameAs(next);
+    }
+
+    @Test
+    void thatASegmentHasNoHeadIsDurableBeforeItsFirstEntry() {
+        SpaceAhead space = following(tasks::add);
+        space.prepareNext(SEGMENT_BYTES, 100);
+        disk.forget();
+        Segment next = space.advance(true);
+        assertThat(disk.changes()).containsExactly("write " + next.path(), "force " + next.path());
+    }
+
+    /** Alone it would be an empty log that ends where it begins, and a leader would go on from there. */
+    @Test
+    void aPreparedSegmentIsDurablyGoneBeforeTheOnlyOneIsDeleted() {
+        SpaceAhead space = following(tasks::add);
+        space.prepareNext(SEGMENT_BYTES, 100);
+        disk.forget();
+        space.discardAfter(0);
+        assertThat(disk.changes().stream().map(change -> change.split(" ")[0]))
+                .containsExactly("delete", "sync", "delete", "sync");
     }
 
     @Test
