@@ -158,6 +158,8 @@ public final class Directory {
     }
 
     QuorumFile membership() {
+        // a process that died may have made the file and not its name durable, and votes must not vanish
+        place.disk().syncDirectory(MEMBERSHIP);
         return QuorumFile.open(place.disk(), MEMBERSHIP);
     }
 

@@ -85,6 +85,24 @@ class RecoveredDirectoryTest {
     }
 
     @Test
+    void aMemberThatHasStartedStaysOneAlthoughTheProcessThatMadeItDied() {
+        for (int seed = 1; seed <= 60; seed++) {
+            SimulatedDisk disk = new SimulatedDisk(seed).losePowerAtWrite(1 + seed % 12);
+            try {
+                directory(disk).join(OLD_CLUSTER, new ReplicaId(SELF.replicaId()));
+            } catch (PowerLoss expected) {
+                assertThat(disk.hasLostPower()).isTrue();
+            }
+            SimulatedDisk restarted = disk.afterProcessDeath();
+            if (!Directory.isMember(restarted)) continue;
+            assertThat(refusal(restarted)).isEmpty();
+            assertThat(Directory.isMember(restarted.afterPowerLoss()))
+                    .as("seed %d", seed)
+                    .isTrue();
+        }
+    }
+
+    @Test
     void aReplicaThatWasRemovedIsAMemberOfTheClusterThatIsMadeOfIt() {
         SimulatedDisk disk = memberWith(List.of(OTHER), List.of(SELF.replicaId()));
         directory(disk).leaveRemoved(Joining.removed("shop", SELF.address()));
