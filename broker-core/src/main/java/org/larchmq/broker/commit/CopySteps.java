@@ -49,6 +49,7 @@ public final class CopySteps {
         long before = log.endOffset();
         step.run();
         appendedBytes += log.endOffset() - before;
+        if (log.endOffset() > before) cycle.schedule(); // also after a step that a full disk has cut short
     }
 
     private void goOn(Runnable step) {

@@ -67,6 +67,17 @@ class CopyStepsTest {
     }
 
     @Test
+    void whatAStepAppendedBeforeItGaveUpIsWritten() {
+        shard.pass(100);
+        steps.execute(() -> {
+            shard.log.begin((byte) 1, 1024, 0);
+            shard.log.end();
+        });
+        shard.pass(2);
+        assertThat(shard.log.writtenOffset()).isEqualTo(shard.log.endOffset());
+    }
+
+    @Test
     void whatClientsAppendDoesNotHoldTheCopiesBack() {
         copy(2);
         shard.append(9 * 1024);
