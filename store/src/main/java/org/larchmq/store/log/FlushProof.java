@@ -133,6 +133,11 @@ final class FlushProof implements AutoCloseable {
         file.write(slot, (number - 1) % 2 * SLOT_DISTANCE);
     }
 
+    /** Takes over that more is committed than the file says; the next proof has it. */
+    void raiseMarkTo(long committedOffset) {
+        mark = Math.max(mark, committedOffset);
+    }
+
     /** Takes back a mark past the end of the log; durable on return. What was flushed stays, so that a loss is told again. */
     void lowerMarkTo(long endOffset) {
         if (mark <= endOffset) return;

@@ -95,6 +95,8 @@ final class LogRecovery {
         if (isReplica) noteEpochBefore(files.afterEntry(from));
         long bad = walk(from, closedAt, visitor);
         if (isReplica && !epochs.knowsBefore(files.afterEntry(from))) throw refuseCheckpoint(from);
+        // a checkpoint may outlive the mark in a loss of power, and what is in the state must never be taken back
+        if (isReplica) proof.raiseMarkTo(files.afterEntry(from));
         if (isReplica) proof.lowerMarkTo(files.afterEntry(bad));
         if (bad == closedAt) {
             reportRest(bad);

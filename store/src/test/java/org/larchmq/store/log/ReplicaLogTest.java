@@ -40,6 +40,21 @@ class ReplicaLogTest {
         ReplicaFixture.assertSame(follower, again, "after a restart");
     }
 
+    @Test
+    void whatACheckpointDescribesIsCommittedAlthoughThePowerTookTheMark() {
+        ReplicaFixture.lead(leader, 1);
+        ReplicaFixture.write(leader, random, 20);
+        ReplicaFixture.pullAll(follower, leader, random);
+        follower.flush();
+        long checkpoint = follower.copy().endOffset();
+        ReplicaFixture.write(leader, random, 5);
+        ReplicaFixture.pullAll(follower, leader, random);
+
+        Replica again = ReplicaFixture.openFrom(follower.disk().afterPowerLoss(), checkpoint);
+
+        assertThat(again.copy().mark()).isEqualTo(checkpoint);
+    }
+
     /** Leaders that change, with crashes of both kinds: what was flushed stays, nobody refuses to start, all end up equal. */
     @Test
     void threeLogsFollowEachOtherThroughCrashes() {
