@@ -26,7 +26,6 @@ class StoppingLeaderTest {
         leader.awaitInStep(3);
         TestMember restarted = isFirstFollower ? first : second;
         TestMember settled = isFirstFollower ? second : first;
-        leader.clock.slowDown(10); // so that the return stays recent on a busy machine
 
         restarted.close();
         leader.awaitStatus("state=away");

@@ -247,7 +247,8 @@ final class SpaceAhead {
         Segment segment = current;
         if (segment.allocatedTo() < segment.endOffset()) extend(segment);
         else if (next == null) next = create(segment.endOffset());
-        else if (next.allocatedTo() < next.endOffset()) extend(next);
+        // always synced, since the owner may have to flush its header
+        else if (next.allocatedTo() < next.endOffset()) extend(next, next.endOffset(), true);
         else return false;
         return true;
     }
