@@ -7,11 +7,18 @@ import org.larchmq.message.ProtocolException;
 
 /** Applies entries of a log that were read back. One thread. */
 public final class Replay {
+    private static final String UNKNOWN_TYPE = "entry type ";
+
     private final StateMachine state;
     private final ByteReader in = new ByteReader();
 
     public Replay(StateMachine state) {
         this.state = state;
+    }
+
+    /** Whether {@link #read} has failed for an entry of a type that this version does not know. */
+    public static boolean isUnknownType(ProtocolException failure) {
+        return failure.code() == ErrorCode.VERSION && failure.getMessage().startsWith(UNKNOWN_TYPE);
     }
 
     /**
@@ -26,7 +33,7 @@ public final class Replay {
         if (kind == null) {
             throw new ProtocolException(
                     ErrorCode.VERSION,
-                    "entry type " + type + " at " + physicalOffset
+                    UNKNOWN_TYPE + type + " at " + physicalOffset
                             + " is not known to this version; start the version that wrote it");
         }
         in.reset(payload, payload.position(), payload.limit());

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.broker.journal.EntryKinds;
+import org.larchmq.broker.journal.Replay;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.upkeep.FollowerStore;
@@ -22,6 +24,7 @@ import org.larchmq.cluster.quorum.Ballot;
 import org.larchmq.cluster.quorum.Identity;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Disk;
@@ -164,8 +167,15 @@ public final class Directory {
     }
 
     FollowerStore open() {
-        return new StoreRecovery(settings, place.disk(), place.clock(), place.space(), logs)
-                .open(new Catalog(place.disk(), DataDirectory.CATALOG));
+        try {
+            return new StoreRecovery(settings, place.disk(), place.clock(), place.space(), logs)
+                    .open(new Catalog(place.disk(), DataDirectory.CATALOG));
+        } catch (ProtocolException e) {
+            if (!Replay.isUnknownType(e)) throw e;
+            // recovery has met an entry of a newer type, before the level in its state could be read
+            int known = EntryKinds.featureLevel();
+            throw new CannotJoin(Joining.tooOld("this broker", known, (known + 1) + " or higher"));
+        }
     }
 
     /** Opens the store of a member, which writes down first if it has lost something that it may have confirmed. */

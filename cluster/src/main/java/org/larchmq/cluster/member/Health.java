@@ -27,7 +27,7 @@ final class Health {
     private final Map<ReplicaId, Long> heardOffsets = new HashMap<>();
 
     private volatile long freeBytes = -1;
-    private boolean isLooking;
+    private volatile boolean isLooking;
     private boolean drained;
     private boolean saidWrong;
 
@@ -79,7 +79,7 @@ final class Health {
             isLooking = true;
             place.files().execute(() -> {
                 freeBytes = place.disk().usableBytes();
-                place.loop().execute(() -> isLooking = false);
+                isLooking = false;
             });
         }
         long nowMillis = place.clock().currentTimeMillis();

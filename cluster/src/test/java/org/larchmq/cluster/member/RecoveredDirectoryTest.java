@@ -1,6 +1,7 @@
 package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Random;
@@ -15,6 +16,7 @@ import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.store.io.PowerLoss;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
+import org.larchmq.store.log.CommitLog;
 
 /** What {@code larchmq cluster recover} leaves in a data directory, and whether a broker starts on that. */
 class RecoveredDirectoryTest {
@@ -100,6 +102,21 @@ class RecoveredDirectoryTest {
                     .as("seed %d", seed)
                     .isTrue();
         }
+    }
+
+    @Test
+    void anEntryOfANewerTypeAfterTheCheckpointIsRefusedForItsFeatureLevel() {
+        SimulatedDisk disk = memberWith(List.of(SELF, OTHER), List.of());
+        FollowerStore store = directory(disk).open();
+        CommitLog log = store.lead().log();
+        log.begin((byte) 99, 8, 0);
+        log.end();
+        log.write();
+        log.replica().keepProof(log.endOffset());
+
+        assertThatThrownBy(directory(disk.afterProcessDeath())::open)
+                .isInstanceOf(CannotJoin.class)
+                .hasMessageContainingAll("feature level " + (LEVEL + 1) + " or higher", "Remedy: install");
     }
 
     @Test
