@@ -115,13 +115,16 @@ final class AsyncFlush {
 
     /**
      * Lets a replica give up its log, since it has committed entries that the leader lacks. That is permitted only without a
-     * vote: the voters may all have lost those entries, and have elected without asking this replica.
+     * vote: the voters may all have lost those entries, and have elected without asking this replica. With {@code sync}
+     * here and in the log no such loss is expected, and this log may be the last copy.
      *
      * @param committed the voters as the committed entries name them
      * @throws BrokenQuorum when it is not permitted
      */
     void permitGivingUp(ClusterChanged committed, BrokenQuorum why) {
-        if (!isOn() || isVoter(committed)) throw why;
+        boolean isAsyncInLog =
+                committed != null && SharedSettings.parse(committed.settings()).isFlushAsync();
+        if (!isOn() && !isAsyncInLog || isVoter(committed)) throw why;
         membership.markRepairing();
         LOG.warn("LMQ522 The voters have lost committed entries that they had not flushed (store.flush=async). This"
                 + " replica has some of those but no vote, so it gives up its log and copies theirs");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
 
@@ -125,8 +127,9 @@ class AsyncFlushTest {
         });
     }
 
-    @Test
-    void aReplicaWithoutAVoteGivesUpWhatTheVotersHaveLost() {
+    @ParameterizedTest
+    @EnumSource(Flush.class)
+    void aReplicaWithoutAVoteGivesUpWhatTheVotersHaveLost(Flush itsOwn) {
         with(3, story -> {
             BrokerCluster cluster = story.cluster;
             SimulatedMember leader = story.leader.member;
@@ -135,8 +138,10 @@ class AsyncFlushTest {
             leader.post(() -> leader.life()
                     .replicas()
                     .changeVoters(leader.quorum().voters().without(learner.id)));
+            cluster.flush = () -> itsOwn; // the removed one comes back with an empty disk
             cluster.run(5_000);
-            story.sendUnflushed();
+            cluster.flush = () -> Flush.ASYNC;
+            story.sendUnflushed(cluster.others(learner));
             long mark = learner.quorum().mark();
             cluster.watch.mayLoseUnflushed = true;
             cluster.others(learner).forEach(voter -> voter.kill(true));

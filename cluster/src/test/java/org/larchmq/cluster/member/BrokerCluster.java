@@ -31,6 +31,8 @@ final class BrokerCluster {
 
     /** Is asked for the setting of each process that starts. */
     Supplier<Flush> flush;
+    /** Brokers that differ from it are as in a rolling change of {@code store.flush}. */
+    final String settingsInLog;
     /** Whether the operator has replicas vote that do not yet. */
     boolean addsVoters = true;
     /** How long a message takes; negative when it is lost. */
@@ -48,9 +50,11 @@ final class BrokerCluster {
      * Founds a cluster with one broker, and waits until the others have joined and vote.
      *
      * @param keptSegments how much of its log a leader keeps for voters that are behind
+     * @param inLog        the cluster's setting
      * @param flush        see {@link #flush}
      */
-    BrokerCluster(int size, Random random, int keptSegments, Supplier<Flush> flush) {
+    BrokerCluster(int size, Random random, int keptSegments, Flush inLog, Supplier<Flush> flush) {
+        this.settingsInLog = inLog == Flush.ASYNC ? "store.flush=async" : "";
         this.flush = flush;
         this.random = random;
         this.keptSegments = keptSegments;

@@ -29,7 +29,7 @@ final class BrokerStory {
     }
 
     BrokerStory(int brokers, Flush flush) {
-        cluster = new BrokerCluster(brokers, new Random(42), 8, () -> flush);
+        cluster = new BrokerCluster(brokers, new Random(42), 8, flush, () -> flush);
         connect();
     }
 
@@ -71,8 +71,13 @@ final class BrokerStory {
 
     /** With {@code store.flush=async}: has messages confirmed that no disk has, since all disks hang for a second. */
     void sendUnflushed() {
+        sendUnflushed(cluster.members);
+    }
+
+    /** The same, with only some disks that hang. */
+    void sendUnflushed(List<SimulatedMember> hanging) {
         cluster.run(1_000);
-        for (SimulatedMember member : cluster.members) {
+        for (SimulatedMember member : hanging) {
             member.machine.hang(1_000);
             member.machine.disk().loseAllUnsyncedWrites();
         }

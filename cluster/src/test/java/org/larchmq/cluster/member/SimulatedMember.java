@@ -88,7 +88,8 @@ final class SimulatedMember implements Life.Listener, Front {
         roster = new Roster(CLUSTER, EntryKinds.featureLevel());
         place.files().execute(() -> {
             if (directory.isMember()) membership = directory.membership();
-            else membership = founds ? directory.found(roster, CLUSTER, id) : directory.join(CLUSTER, id);
+            else if (founds) membership = directory.found(roster, CLUSTER, id, cluster.settingsInLog);
+            else membership = directory.join(CLUSTER, id);
             openStore();
             place.loop().execute(this::look);
         });

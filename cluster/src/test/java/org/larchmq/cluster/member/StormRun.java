@@ -51,8 +51,9 @@ final class StormRun {
         this.kind = kindOf(seed);
         Supplier<Flush> async = () -> seed % 3 == 0 && random.nextBoolean() ? Flush.SYNC : Flush.ASYNC;
         int keptSegments = new int[] {0, 1, 8}[random.nextInt(3)];
+        Flush inLog = kind == Kind.SYNC ? Flush.SYNC : Flush.ASYNC;
         this.cluster = new BrokerCluster(
-                seed % 2 == 0 ? 5 : 3, random, keptSegments, kind == Kind.SYNC ? () -> Flush.SYNC : async);
+                seed % 2 == 0 ? 5 : 3, random, keptSegments, inLog, kind == Kind.SYNC ? () -> Flush.SYNC : async);
         this.load = new SimulatedLoad(random.nextLong(), this::clientMillis);
         this.thinkMillis = new int[] {0, 0, 10, 40}[random.nextInt(4)];
     }
