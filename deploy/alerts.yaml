@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus; docs/metrics.md explains the metrics. The scrape job is expected to be called larchmq.
+# Alerting rules for Prometheus; docs/reference/metrics.md explains the metrics. The scrape job is expected to be called larchmq.
 groups:
   - name: larchmq
     rules:
@@ -26,7 +26,7 @@ groups:
         expr: rate(larchmq_requests_refused_total[5m]) > 0
         for: 10m
         labels: {severity: warning}
-        annotations: {summary: "Requests keep being refused. docs/errors.md explains {{ $labels.reason }}."}
+        annotations: {summary: "Requests keep being refused. docs/reference/errors.md explains {{ $labels.reason }}."}
       - alert: LarchMQReplicaMissing
         expr: larchmq_replicas_missing > 0 and larchmq_serving == 1
         for: 5m

@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Draws the charts of docs/benchmarks.md from docs/benchmarks/figures.csv, one SVG file for each chart. Run it at the root of
+ * Draws the charts of docs/reference/benchmarks.md from docs/reference/benchmarks/figures.csv, one SVG file for each chart. Run it at the root of
  * the repository: {@code java bench/charts/DrawCharts.java}.
  *
  * <p>Each line of the figures is a bar: {@code chart,title,unit,group,broker,median,lowest,highest}. Lines of one chart stand
  * together; a thin line across the end of a bar goes from the lowest to the highest round.
  */
 public final class DrawCharts {
-    private static final Path DIRECTORY = Path.of("docs", "benchmarks");
+    private static final Path DIRECTORY = Path.of("docs", "reference", "benchmarks");
     private static final String OURS = "LarchMQ";
 
     private static final int WIDTH = 760;

@@ -1,10 +1,10 @@
-# See docs/kubernetes.md.
+# See docs/operate/kubernetes.md.
 
 # Built from deploy/Dockerfile, and pushed to a registry of yours.
 image: larchmq:0.1.0-SNAPSHOT
 imagePullSecrets: []
 
-# 3 or 5; 1 to try it out. Read docs/kubernetes.md before you change it for a cluster that exists.
+# 3 or 5; 1 to try it out. Read docs/operate/kubernetes.md before you change it for a cluster that exists.
 replicas: 3
 
 # Whether the first pod makes the cluster. Set it for the first installation, and take it back afterwards.
@@ -37,5 +37,5 @@ spreadOver: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []
 
-# Further settings of docs/configuration.md, as texts, such as limits.maxMessage: 16MiB
+# Further settings of docs/reference/configuration.md, as texts, such as limits.maxMessage: 16MiB
 settings: {}

@@ -176,7 +176,7 @@ transactional:
 
 cluster:
   ## Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is
-  ## begun and joined stands in docs/cluster.md. auto is for a broker that stands alone.
+  ## begun and joined stands in docs/operate/cluster.md. auto is for a broker that stands alone.
   # name: auto
 
   ## Addresses of brokers of the cluster, as host:port with commas between them: where this one asks

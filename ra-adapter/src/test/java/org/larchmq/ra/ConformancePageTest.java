@@ -10,14 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The tests of this module that docs/conformance.md names. */
+/** The tests of this module that docs/reference/conformance.md names. */
 class ConformancePageTest {
     private static final List<Path> TESTS =
             List.of(Path.of("src/test/java/org/larchmq/ra"), Path.of("servers/src/test/java/org/larchmq/servers"));
 
     @Test
     void eachOfThemExists() throws IOException {
-        Matcher named = Pattern.compile("`(\\w+)#(\\w+)`").matcher(Files.readString(Path.of("../docs/conformance.md")));
+        Matcher named = Pattern.compile("`(\\w+)#(\\w+)`")
+                .matcher(Files.readString(Path.of("../docs/reference/conformance.md")));
         int count = 0;
         for (; named.find(); count++) {
             assertThat(sourceOf(named.group(1))).as(named.group()).contains(" " + named.group(2) + "(");

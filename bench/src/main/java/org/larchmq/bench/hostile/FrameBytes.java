@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Builds one frame of the protocol byte by byte (docs/formats/wire.md), also one that is wrong. Grows as needed; not thread
+ * Builds one frame of the protocol byte by byte (docs/internals/formats/wire.md), also one that is wrong. Grows as needed; not thread
  * safe.
  */
 final class FrameBytes {

@@ -15,7 +15,7 @@ final class FlipPlan {
     private static final int IN_USED_PART_OF_100 = 85;
     private static final int SEGMENT_HEADER_BYTES = 64,
             SEGMENT_FLAGS_AT = 12,
-            SEGMENT_RECYCLED = 2; // docs/formats/store.md
+            SEGMENT_RECYCLED = 2; // docs/internals/formats/store.md
 
     /** @param file relative to the data directory */
     record Flip(String kind, Path file, long offset, int bit) {

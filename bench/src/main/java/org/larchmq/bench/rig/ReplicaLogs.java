@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Compares the logs of replicas entry by entry, as docs/formats/store.md describes them. Bytes between and after entries do not
+ * Compares the logs of replicas entry by entry, as docs/internals/formats/store.md describes them. Bytes between and after entries do not
  * count, since a file that is used again has old ones there; nor do segments that one replica has deleted already.
  */
 final class ReplicaLogs {

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table of entries in docs/formats.md is made from the code. */
+/** The table of entries in docs/internals/formats/README.md is made from the code. */
 class EntryTableTest {
-    private static final Path FILE = Path.of("../docs/formats.md");
+    private static final Path FILE = Path.of("../docs/internals/formats/README.md");
     private static final String BEGIN = "<!-- Entries, made by EntryTableTest: begin -->\n";
     private static final String END = "<!-- Entries: end -->\n";
     /** Set to true to write the table instead of comparing it. */

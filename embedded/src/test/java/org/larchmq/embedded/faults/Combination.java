@@ -35,7 +35,7 @@ record Combination(ApiCall call, Fault fault, boolean failsOver) {
         return fault.isForGood() ? RESTORE_IN_VAIN_MILLIS : RESTORE_MILLIS;
     }
 
-    /** What docs/timeouts.md promises. */
+    /** What docs/develop/timeouts.md promises. */
     long boundMillis() {
         long bound = (long) TIMEOUTS_PER_CALL * TIMEOUT_MILLIS;
         if (call.family() == ApiCall.Family.CONNECT) bound += 5L * TIMEOUT_MILLIS;

@@ -92,7 +92,7 @@ class ExtensionSamplesTest {
             for (Path file : files.toList()) samples.append(Files.readString(file));
         }
         String sources = samples.toString().replaceAll("(?m)^ +", "");
-        assertThat(JAVA.matcher(Files.readString(Path.of("../docs/extensions.md")))
+        assertThat(JAVA.matcher(Files.readString(Path.of("../docs/develop/extensions.md")))
                         .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(sources).contains(block.group(1).replaceAll("(?m)^ +", "")));

@@ -3,7 +3,7 @@ package org.larchmq.server.cli;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.process.BrokerProcess;
 
-/** Exit codes of every command; documented in docs/configuration.md. */
+/** Exit codes of every command; documented in docs/reference/configuration.md. */
 public final class ExitCodes {
     public static final int OK = 0;
 

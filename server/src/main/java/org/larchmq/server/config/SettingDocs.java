@@ -47,7 +47,7 @@ public final class SettingDocs {
         return out.append(RULES).toString();
     }
 
-    /** The table of {@code docs/configuration.md}. */
+    /** The table of {@code docs/reference/configuration.md}. */
     public static String markdownTable() {
         StringBuilder out = new StringBuilder("| setting | takes | default | meaning |\n|---|---|---|---|\n");
         for (SettingKey key : SettingKeys.all()) {

@@ -29,7 +29,7 @@ import org.larchmq.cluster.member.ClusterSettings;
 
 /**
  * The table of all settings, in the order in which they are documented. The commented {@code larchmq.yaml},
- * {@code docs/configuration.md} and the output of {@code larchmq config} come from it; defaults come from broker-core.
+ * {@code docs/reference/configuration.md} and the output of {@code larchmq config} come from it; defaults come from broker-core.
  */
 public final class SettingKeys {
     private static final List<SettingKey> TABLE = new ArrayList<>();
@@ -262,7 +262,7 @@ public final class SettingKeys {
             TEXT,
             "is for a broker that stands alone",
             "Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is begun and"
-                    + " joined stands in docs/cluster.md.");
+                    + " joined stands in docs/operate/cluster.md.");
     static final SettingKey CLUSTER_SEEDS = auto(
             "cluster.seeds",
             TEXT,

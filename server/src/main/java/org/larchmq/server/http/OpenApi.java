@@ -18,7 +18,7 @@ import org.larchmq.server.operation.Operation;
 import org.larchmq.server.operation.Operations;
 import org.larchmq.server.operation.Parameter;
 
-/** Describes the HTTP API. A test compares the result with docs/openapi.yaml, so that no change of the contract goes unseen. */
+/** Describes the HTTP API. A test compares the result with docs/reference/openapi.yaml, so that no change of the contract goes unseen. */
 final class OpenApi {
     private static final String JSON = "application/json";
     static final String YAML = Yaml.text(new OpenApi().document());

@@ -1,6 +1,6 @@
 package org.larchmq.server.monitor;
 
-/** Why an administrative request was not done; docs/errors.md explains each. */
+/** Why an administrative request was not done; docs/reference/errors.md explains each. */
 public enum AdminError {
     BAD_REQUEST(400),
     UNAUTHENTICATED(401),

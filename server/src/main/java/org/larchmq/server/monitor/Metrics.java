@@ -20,7 +20,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.server.json.Json;
 
-/** Builds the metrics of one scrape; docs/metrics.md lists them. Nothing is kept between scrapes. */
+/** Builds the metrics of one scrape; docs/reference/metrics.md lists them. Nothing is kept between scrapes. */
 public final class Metrics {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -83,7 +83,7 @@ public final class ClusterQuickstart {
                 + equal + ".");
 
         for (ClusterBroker broker : brokers) broker.process().kill();
-        out.println("\nAll " + ORDERS + " orders arrived. Next: docs/cluster.md.");
+        out.println("\nAll " + ORDERS + " orders arrived. Next: docs/operate/cluster.md.");
         out.flush();
     }
 

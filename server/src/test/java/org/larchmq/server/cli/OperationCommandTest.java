@@ -221,7 +221,7 @@ class OperationCommandTest {
                             each.summary(),
                             each.rights()));
         }
-        Golden.assertPart("../docs/administration.md", table.toString());
+        Golden.assertPart("../docs/reference/operations.md", table.toString());
     }
 
     @Test

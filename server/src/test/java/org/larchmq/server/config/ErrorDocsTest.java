@@ -16,7 +16,7 @@ import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.store.io.StoreError;
 
-/** docs/errors.md lists every error that there is, and none that there is not. */
+/** docs/reference/errors.md lists every error that there is, and none that there is not. */
 class ErrorDocsTest {
     private static final Pattern CODE =
             Pattern.compile("^\\| `(LARCH-[^`]+)` \\| [^|]+ \\| [^|]+ \\|$", Pattern.MULTILINE);
@@ -25,7 +25,7 @@ class ErrorDocsTest {
 
     private static String read() {
         try {
-            return Files.readString(Path.of("../docs/errors.md"));
+            return Files.readString(Path.of("../docs/reference/errors.md"));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }

@@ -23,13 +23,13 @@ class SettingDocsTest {
 
     @Test
     void thePageOfDocumentationHoldsTheTable() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/configuration.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/configuration.md")))
                 .contains(SettingDocs.markdownTable(), SettingDocs.destinationTable());
     }
 
     @Test
     void thePageOfDocumentationNamesEveryExitCode() throws IOException, IllegalAccessException {
-        String page = Files.readString(Path.of("../docs/configuration.md"));
+        String page = Files.readString(Path.of("../docs/reference/configuration.md"));
         for (var field : org.larchmq.server.cli.ExitCodes.class.getFields()) {
             assertThat(page).as(field.getName()).contains("| " + field.getInt(null) + " |");
         }

@@ -116,7 +116,7 @@ class ContractTest {
 
     @Test
     void thePublishedContractIsTheOneThatIsServed() throws IOException {
-        Golden.assertFile("../docs/openapi.yaml", OpenApi.YAML);
+        Golden.assertFile("../docs/reference/openapi.yaml", OpenApi.YAML);
     }
 
     @Test

@@ -64,7 +64,7 @@ class MetricsTest {
                             "larchmq_check_status{check=\"dead-letters\"} 1.0",
                             "larchmq_destination_messages_in_total{destination=\"queue://a\\\"b\\\\\"} 3.0")
                     .doesNotContainPattern(" -\\d");
-            Golden.assertPart("../docs/metrics.md", table(all));
+            Golden.assertPart("../docs/reference/metrics.md", table(all));
             String used = Files.readString(Path.of("../deploy/alerts.yaml"))
                     + Json.readObject(Files.readAllBytes(Path.of("../deploy/grafana.json")));
             Pattern.compile("\\b(larchmq|jvm|process)_\\w+")

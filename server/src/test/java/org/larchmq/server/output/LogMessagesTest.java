@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/messages.md explains every warning and error that broker, client and resource adapter can log, and no other. */
+/** docs/reference/log-messages.md explains every warning and error that broker, client and resource adapter can log, and no other. */
 class LogMessagesTest {
     private static final List<String> MODULES = List.of(
             "store",
@@ -53,7 +53,7 @@ class LogMessagesTest {
         }
         assertThat(found(
                         "(?m)^\\| `(LMQ\\d{3})` (?:\\| [^|]+ ){3}\\|$",
-                        Files.readString(Path.of("../docs/messages.md"))))
+                        Files.readString(Path.of("../docs/reference/log-messages.md"))))
                 .containsExactlyElementsOf(used);
     }
 }

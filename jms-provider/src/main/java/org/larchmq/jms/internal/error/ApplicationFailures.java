@@ -20,7 +20,7 @@ public final class ApplicationFailures {
         this.log = log;
     }
 
-    /** @param what an id of docs/messages.md, and a sentence that says what failed, and what happens now */
+    /** @param what an id of docs/reference/log-messages.md, and a sentence that says what failed, and what happens now */
     public void warn(String what, Throwable thrown) {
         try {
             if (isNew(thrown)) {

@@ -14,7 +14,7 @@ class OptionDocsTest {
 
     @BeforeAll
     static void read() throws Exception {
-        text = Files.readString(Path.of("..", "docs", "administered-objects.md"));
+        text = Files.readString(Path.of("..", "docs", "reference", "client-options.md"));
     }
 
     @ParameterizedTest
