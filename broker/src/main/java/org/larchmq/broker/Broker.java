@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.journal.EntryKinds;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -217,6 +218,7 @@ public final class Broker implements AutoCloseable {
                             + " --cluster and the name of that cluster",
                     null);
         }
+        directory.upgradeFormat();
         Clock clock = Clock.system();
         ShardRuntime.Leading store = ShardRuntime.recover(settings, disk, clock, spaceThread, new LogOpening() {
             @Override
@@ -257,6 +259,17 @@ public final class Broker implements AutoCloseable {
         rules.takeOver(settings.authenticator().access());
         new LoopTasks(shardLoop, this::ended).executeEvery(rules::look, ClusterRules.LOOK_MILLIS);
         member.begin().get();
+        if (!directory.hasCurrentFormat()) loop.execute(this::upgradeFormatWithCluster);
+    }
+
+    /**
+     * A member keeps its data format, and can be rolled back, until the cluster's feature level is raised. The marker may
+     * lag behind the log: an older release also refuses the level in the log.
+     */
+    private void upgradeFormatWithCluster() {
+        if (closing.get()) return;
+        if (member.committedFeatureLevel() >= FeatureLevel.V2) directory.upgradeFormat();
+        else loop.executeLater(this::upgradeFormatWithCluster, 1000);
     }
 
     private void serves(ShardRuntime shard) {

@@ -26,6 +26,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.wire.ClientSecret;
 import org.larchmq.wire.DeliverFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -215,6 +216,20 @@ class EndpointTest {
             });
             assertThat(client.read().fatal())
                     .contains("the client speaks protocol version 1 to 2, this broker speaks 4");
+        }
+    }
+
+    @Test
+    void theBrokerAnswersWithTheHighestCommonProtocolVersion() throws Exception {
+        assertThat(negotiate(4, 4)).isEqualTo(4);
+        assertThat(negotiate(4, 5)).isEqualTo(5);
+        assertThat(negotiate(4, Protocol.VERSION + 1)).isEqualTo(Protocol.VERSION);
+    }
+
+    private int negotiate(int lowest, int highest) throws Exception {
+        try (RawClient client = new RawClient(broker.port())) {
+            client.send(new Frames.Hello(lowest, highest, "", "", "", "raw", 0, 0, ClientSecret.random())::encode);
+            return Frames.Welcome.decode(client.read(FrameType.WELCOME).body()).version();
         }
     }
 

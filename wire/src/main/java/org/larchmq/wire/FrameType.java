@@ -182,9 +182,20 @@ public enum FrameType {
     }
 
     private final byte code;
+    private final int sinceVersion;
 
     FrameType(int code) {
+        this(code, Protocol.LOWEST_VERSION);
+    }
+
+    FrameType(int code, int sinceVersion) {
         this.code = (byte) code;
+        this.sinceVersion = sinceVersion;
+    }
+
+    /** Whether a connection that negotiated this protocol version may carry the frame. */
+    public boolean isIn(int protocolVersion) {
+        return protocolVersion >= sinceVersion;
     }
 
     public byte code() {

@@ -52,6 +52,11 @@ public final class Frames {
                     ClientSecret.random());
         }
 
+        /** Returns the highest protocol version that both this release and the client speak. */
+        public int negotiatedVersion() {
+            return Math.min(highestVersion, Protocol.VERSION);
+        }
+
         /** Returns the HELLO of a client that waits to be asked for its password; see {@link LoginFrames}. */
         public Hello withoutPassword() {
             return new Hello(

@@ -9,9 +9,9 @@ public final class Protocol {
     public static final int MAGIC = 0x4C524348;
 
     /**
-     * Version 4: WELCOME names the brokers of a cluster and its leader's lease; clients are sent on to the leader.
+     * The highest version that is spoken. A connection uses the highest one that both ends speak, which WELCOME names.
      */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** The lowest version that is still spoken. */
     public static final int LOWEST_VERSION = 4;

@@ -16,7 +16,7 @@ import org.larchmq.jms.extension.Schedule;
 
 /** Takes a cluster that serves clients from the build before a new type of entry to the one after, back, and there for good. */
 record RollingUpgrade(Rig rig, ClusterProcesses cluster, ClusterChanges changes, TwoBuilds builds) {
-    private static final String TOO_OLD = "feature level 2";
+    private static final String TOO_OLD = "feature level";
 
     /** Call once, when all brokers run the build before. */
     void run() throws InterruptedException, IOException, JMSException {

@@ -14,8 +14,8 @@ import java.util.List;
  * Two distributions that differ by one type of entry, as two releases would. Each is a copy of the one under test in which one
  * class is compiled anew from its source, with one line changed. The type is DELAY_CANCELLED, since a client can cause it at will.
  *
- * @param before cannot read that type, and has feature level 1. It still has the code that writes it, so nobody may ask for that
- * @param after  has that type at feature level 2
+ * @param before cannot read that type, and has the current feature level. It still has the code that writes it, so nobody may ask for that
+ * @param after  has that type at the next feature level
  */
 record TwoBuilds(Path before, Path after) {
     private static final String JOURNAL = "org/larchmq/broker/journal";
@@ -31,7 +31,12 @@ record TwoBuilds(Path before, Path after) {
     static TwoBuilds of(Path home, Path work) throws IOException, InterruptedException {
         var builds = new TwoBuilds(work.resolve("build-before"), work.resolve("build-after"));
         build(home, builds.before, "EntryKinds", "ALL.sort(", "ALL.remove(ScheduleEntry.DELAY_CANCELLED); ALL.sort(");
-        build(home, builds.after, "EntryKind", "decoder, 1);", "decoder, name.equals(\"DELAY_CANCELLED\") ? 2 : 1);");
+        build(
+                home,
+                builds.after,
+                "EntryKind",
+                "decoder, 1);",
+                "decoder, name.equals(\"DELAY_CANCELLED\") ? FeatureLevel.LATEST + 1 : 1);");
         return builds;
     }
 

@@ -25,4 +25,9 @@ public record EntryKind(byte number, String name, String payload, Decoder decode
     EntryKind(int number, String name, String payload, Decoder decoder) {
         this((byte) number, name, payload, decoder, 1);
     }
+
+    /** Returns this type, restricted to clusters that have reached a {@link FeatureLevel}. */
+    EntryKind since(int level) {
+        return new EntryKind(number, name, payload, decoder, level);
+    }
 }

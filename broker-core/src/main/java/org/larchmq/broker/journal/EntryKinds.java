@@ -49,7 +49,7 @@ public final class EntryKinds {
 
     /** The highest feature level that this version can read. */
     public static int featureLevel() {
-        return ALL.stream().mapToInt(EntryKind::featureLevel).max().orElseThrow();
+        return ALL.stream().mapToInt(EntryKind::featureLevel).reduce(FeatureLevel.LATEST, Math::max);
     }
 
     /** The type with a number; null when there is none. */

@@ -73,7 +73,7 @@ public final class Journal {
 
     /** Writes what {@link #scratch} has, then the bulk. */
     private long write(EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes, int maxPayloadBytes) {
-        if (kind.featureLevel() > featureLevel) throw tooNew(kind);
+        if (kind.featureLevel() > featureLevel) throw tooNew(kind.featureLevel(), "the request");
         int head = scratch.size();
         long bytes = (long) head + bulkBytes;
         if (bytes > maxPayloadBytes) throw tooLarge(bytes);
@@ -130,10 +130,29 @@ public final class Journal {
         featureLevel = level;
     }
 
-    private ProtocolException tooNew(EntryKind kind) {
+    /** The highest {@link FeatureLevel} that may be written; unlimited on a standalone broker. */
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    /** Whether entries of a {@link FeatureLevel} may be written. Background work checks this and falls back. */
+    public boolean supports(int level) {
+        return featureLevel >= level;
+    }
+
+    /**
+     * Rejects a request for a feature that other replicas may not understand. Call it before the request changes anything.
+     *
+     * @throws ProtocolException LIMIT_REACHED, with the command that raises the level
+     */
+    public void require(int level, String feature) {
+        if (!supports(level)) throw tooNew(level, feature);
+    }
+
+    private ProtocolException tooNew(int level, String feature) {
         return new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "the request needs feature level " + kind.featureLevel() + ", and the cluster has " + featureLevel
+                feature + " needs feature level " + level + ", and the cluster has " + featureLevel
                         + "; upgrade all brokers, then run 'larchmq cluster upgrade'");
     }
 

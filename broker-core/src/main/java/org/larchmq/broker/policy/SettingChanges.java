@@ -62,6 +62,8 @@ public final class SettingChanges {
                     "there are " + MOST + " settings of destinations already; set more with one pattern, or write rules"
                             + " into the configuration file");
         }
+        int level = SettingCompatibility.requiredLevel(pattern, name, value);
+        journal.require(level, "setting " + name + "=" + value + " for " + pattern);
         append(new SettingChanged(pattern, name, value));
     }
 

@@ -1,7 +1,9 @@
 package org.larchmq.broker.state;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.ShardEntry.SnapshotPart;
 import org.larchmq.message.ByteWriter;
 
@@ -15,17 +17,36 @@ public final class SnapshotWriter {
     /** Fits in an entry of the smallest segments. */
     static final int PART_BYTES = 128 * 1024;
 
+    /** Higher record types belong to {@link FeatureLevel#V2}. */
+    private static final int LAST_LEVEL_1_RECORD = 8;
+
     private final ByteWriter buffer = new ByteWriter(4096);
     private Consumer<SnapshotPart> log;
     private boolean first;
     private int recordAt;
+    private int featureLevel;
+    private boolean omitsRecord;
 
-    /** Shard thread. Ends with the parts appended, not flushed. */
+    /** Writes a head with all records of this release. */
     public void write(ShardState state, Consumer<SnapshotPart> into) {
+        write(state, FeatureLevel.LATEST, into);
+    }
+
+    /**
+     * Shard thread. Ends with the parts appended, not flushed.
+     *
+     * @param level records of a higher {@link FeatureLevel} are omitted, because a replica stops at a record it does not know
+     */
+    public void write(ShardState state, int level, Consumer<SnapshotPart> into) {
+        write(state.parts(), level, into);
+    }
+
+    void write(List<StatePart> parts, int level, Consumer<SnapshotPart> into) {
+        featureLevel = level;
         log = into;
         first = true;
         buffer.clear();
-        for (StatePart part : state.parts()) part.writeHead(this);
+        for (StatePart part : parts) part.writeHead(this);
         part(0, buffer.size(), true);
         buffer.clear();
         buffer.shrink(PART_BYTES * 2);
@@ -35,6 +56,7 @@ public final class SnapshotWriter {
     /** Begins a record; returns what its bytes go to. */
     ByteWriter begin(int type) {
         recordAt = buffer.size();
+        omitsRecord = type > LAST_LEVEL_1_RECORD && featureLevel < FeatureLevel.V2;
         return buffer.putByte(type).putInt(0);
     }
 
@@ -45,6 +67,10 @@ public final class SnapshotWriter {
 
     /** Ends the record that was begun. */
     void end() {
+        if (omitsRecord) {
+            buffer.truncate(recordAt);
+            return;
+        }
         buffer.patchInt(recordAt + 1, buffer.size() - recordAt - RECORD_HEADER_BYTES);
         int at = 0;
         while (buffer.size() - at > PART_BYTES) {

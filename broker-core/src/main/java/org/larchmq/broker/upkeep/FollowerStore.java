@@ -90,6 +90,11 @@ public final class FollowerStore {
         return store.log().reservedBytes();
     }
 
+    /** Restricts what {@link #lead} and the shard write to a cluster's feature level. */
+    public void limitTo(int featureLevel) {
+        store.journal().limitTo(featureLevel);
+    }
+
     /** Whether the log has room for what {@link #lead} writes. */
     public boolean hasRoomToLead() {
         return log().hasRoomFor(FIRST_ENTRIES_BYTES);

@@ -189,7 +189,7 @@ public final class StoreRecovery {
 
         @Override
         public void write(CommitLog log) {
-            snapshots.write(state, journal::writeSnapshot);
+            snapshots.write(state, journal.featureLevel(), journal::writeSnapshot);
         }
     }
 }

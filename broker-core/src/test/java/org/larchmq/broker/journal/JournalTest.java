@@ -135,4 +135,14 @@ class JournalTest {
         journal.append(new CleanlyStopped());
         assertThat(written()).containsExactly("CLEANLY_STOPPED");
     }
+
+    @Test
+    void entryTypesAddedAfterLevel1DeclareAHigherLevel() {
+        assertThat(EntryKinds.all())
+                .filteredOn(kind -> kind.featureLevel() == FeatureLevel.V1)
+                .extracting(kind -> (int) kind.number())
+                .containsExactly(
+                        1, 2, 3, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 17, 18, 21, 22, 23, 24, 27, 28, 29, 30, 31, 32, 50,
+                        51, 52, 59, 64, 72, 73, 74, 80);
+    }
 }

@@ -5,7 +5,7 @@ package org.larchmq.cluster.link;
  * <pre>
  * | type      | body                                                                                              |
  * | 0 ALIVE   | nothing: so that a dead connection is noticed                                                     |
- * | 1 CARD    | magic 4, version 4, a {@link Card}: the first frame of a broker, and again when it changes         |
+ * | 1 CARD    | see {@link Greeting}: the first frame of a broker, and again when its card changes                |
  * | 2 MESSAGE | see {@link MessageCodec}                                                                          |
  * | 3 NEWS    | see {@link News}                                                                                  |
  * | 4 REFUSED | final 1, why, a text: the last frame; see {@link Refusal}                                         |

@@ -23,8 +23,7 @@ import org.larchmq.message.ProtocolException;
  * breaks the protocol ends the connection. On the shard's loop.
  */
 final class Link extends SimpleChannelInboundHandler<ByteBuf> {
-    static final int MAGIC = 0x4C4D514C; // "LMQL"
-    static final int VERSION = 6;
+
     private static final int FRAME_HEAD_BYTES = Integer.BYTES + 1;
     private static final long SILENCE_MILLIS = 3_000, STRANGER_SECONDS = 30;
     /** A little longer than the second between two {@link Vitals}, which show life as well. */
@@ -86,8 +85,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
     /** Says who this broker is, and what it knows. */
     void introduce() {
         ByteWriter out = new ByteWriter(256);
-        out.putInt(MAGIC).putInt(VERSION);
-        links.exchange().card().encode(out);
+        Greeting.encode(links.exchange().card(), out);
         send(FrameType.CARD, out.toByteBuffer());
         tell(links.exchange().news());
     }
@@ -177,8 +175,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void read(FrameType type, ByteReader in) {
         if (type == FrameType.CARD) {
-            if (in.getInt() != MAGIC || in.getInt() != VERSION) throw new BadMessage("it has another version", null);
-            meet(Card.decode(in));
+            meet(Greeting.decode(in).card());
         } else if (type == FrameType.NEWS) {
             News news = News.decode(in);
             if (card != null) links.run(() -> links.exchange().told(card, news));

@@ -176,8 +176,8 @@ final class LogOfLife implements StoreLog.OwnEntries {
         if (isDifferent()) return false;
         long before = store.log().endOffset();
         failed = true;
+        store.limitTo(featureLevel()); // first: the epoch may begin with a segment head
         leading = store.lead(epoch);
-        leading.journal().limitTo(featureLevel());
         ledEpoch = epoch;
         changedAt = store.log().endOffset(); // an inherited change counts only when this epoch does
         failed = store.log().endOffset() == before; // the disk was full after all: the store is to be opened again

@@ -250,6 +250,13 @@ public final class Member implements Exchange, Life.Listener {
         return Standing.of(cluster.name(), life, self, toldShard != null, links, inbox.lastNews());
     }
 
+    /** The feature level that the cluster has committed; 0 while it is not known. On the shard's loop. */
+    public int committedFeatureLevel() {
+        return life == null || life.isOver() || life.replicas().isChanging()
+                ? 0
+                : life.replicas().featureLevel();
+    }
+
     public Relay relay() {
         return links.relay();
     }

@@ -99,7 +99,7 @@ class LinkFuzzTest {
     }
 
     private static ByteWriter introduce(Card card, ByteWriter out) {
-        out.putInt(0).putByte(FrameType.CARD.ordinal()).putInt(Link.MAGIC).putInt(Link.VERSION);
+        out.putInt(0).putByte(FrameType.CARD.ordinal()).putInt(Greeting.MAGIC).putInt(Greeting.LOWEST_VERSION);
         card.encode(out);
         out.patchInt(0, out.size() - Integer.BYTES);
         return out;

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -22,7 +23,7 @@ class DiscoveryTest {
     private final TestMembers members = new TestMembers();
 
     private static Extras with(GroupSettings group, boolean bootstrap) {
-        return new Extras(null, Reach.DEFAULT, group, 1, bootstrap);
+        return new Extras(null, Reach.DEFAULT, group, FeatureLevel.LATEST, bootstrap);
     }
 
     @Test

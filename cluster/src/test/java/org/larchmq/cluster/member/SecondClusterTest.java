@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -30,7 +31,7 @@ class SecondClusterTest {
     private final SaidInLog log = new SaidInLog();
 
     private static Extras bootstrapping(TlsFiles tls) {
-        return new Extras(tls, Reach.DEFAULT, GroupSettings.DEFAULT, 1, true);
+        return new Extras(tls, Reach.DEFAULT, GroupSettings.DEFAULT, FeatureLevel.LATEST, true);
     }
 
     @Test

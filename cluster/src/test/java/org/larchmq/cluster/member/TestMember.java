@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -112,14 +113,15 @@ final class TestMember implements Front, AutoCloseable {
 
     /** What fewer tests set. @param tls null for none */
     record Extras(TlsFiles tls, Reach reach, GroupSettings group, int featureLevel, Boolean bootstrap) {
-        static final Extras NONE = ofLevel(1);
+        static final Extras NONE = ofLevel(FeatureLevel.LATEST);
 
         static Extras ofLevel(int featureLevel) {
             return new Extras(null, Reach.DEFAULT, GroupSettings.DEFAULT, featureLevel, null);
         }
 
         static Extras of(TlsFiles tls, String... members) {
-            return new Extras(tls, new Reach("", "", List.of(members)), GroupSettings.DEFAULT, 1, null);
+            return new Extras(
+                    tls, new Reach("", "", List.of(members)), GroupSettings.DEFAULT, FeatureLevel.LATEST, null);
         }
     }
 

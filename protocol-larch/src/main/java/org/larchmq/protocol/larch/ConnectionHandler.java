@@ -23,6 +23,7 @@ import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.LoginFrames;
+import org.larchmq.wire.Protocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class ConnectionHandler extends LastHandler {
     private volatile Caller caller; // null before the login
     private ClientIdentity identity;
     private long connectionId;
+    private volatile int protocolVersion = Protocol.LOWEST_VERSION;
     private boolean counted;
     private boolean speaksHttp;
 
@@ -141,6 +143,7 @@ final class ConnectionHandler extends LastHandler {
             }
             Frames.Hello hello = Frames.Hello.decode(new ByteReader().reset(bytes, from, to));
             stage = Stage.LOGGING_IN;
+            protocolVersion = hello.negotiatedVersion();
             beginInTurn(new Handshake(endpoint, this, hello, Origin.of(context.channel())));
         } else if (stage == Stage.CHALLENGED) {
             if (type != FrameType.AUTH)
@@ -149,6 +152,8 @@ final class ConnectionHandler extends LastHandler {
             challenger.accept(LoginFrames.decode(new ByteReader().reset(bytes, from, to)));
         } else if (type == FrameType.HELLO) {
             throw new ProtocolException(ErrorCode.PROTOCOL, "a second HELLO");
+        } else if (!type.isIn(protocolVersion)) {
+            throw ProtocolException.malformed(type + " is not part of protocol version " + protocolVersion);
         } else if (endpoint.isShardThread()) {
             return shardSide.handle(type, bytes, from, to, until);
         } else if (!shardSide.handOver(type, bytes, from, to)) {
@@ -231,6 +236,11 @@ final class ConnectionHandler extends LastHandler {
     boolean hasPermissions() {
         return caller != null
                 && endpoint.logins().authenticator().access().rules().allowsAnything(caller);
+    }
+
+    /** The protocol version negotiated with the client. Any thread. */
+    int protocolVersion() {
+        return protocolVersion;
     }
 
     ClientIdClaim clientId() {

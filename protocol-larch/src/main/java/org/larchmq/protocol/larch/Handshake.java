@@ -10,7 +10,6 @@ import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.Frames;
-import org.larchmq.wire.Protocol;
 
 /**
  * Lets a client in, from its HELLO to the WELCOME: checks who it is, ends its earlier connection, and, when this broker
@@ -87,7 +86,7 @@ final class Handshake {
         opened.producers().onClose(id -> sending.closed(login.caller(), id));
         connection.shardSide().open(link, opened, door);
         connection.welcome(new Frames.Welcome(
-                Protocol.VERSION,
+                hello.negotiatedVersion(),
                 endpoint.about().brokerId(),
                 endpoint.about().version(),
                 here.storeId(),

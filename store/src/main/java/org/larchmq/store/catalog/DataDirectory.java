@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
  * Opens a data directory: locks it, checks its format version, makes its parts, and knows its id and whether the last
  * stop was clean.
  *
- * <p>File "format", 16 bytes, big-endian, written once; file "stopped", the same bytes, there only after a clean stop:
+ * <p>File "format", 16 bytes, big-endian; file "stopped", the same bytes, there only after a clean stop:
  * <pre>
  * | offset | bytes | field   | meaning                        |
  * |      0 |     4 | crc     | CRC32C of the other 12 bytes   |
  * |      4 |     4 | magic   | "LMQD"                         |
- * |      8 |     4 | version | 6                              |
+ * |      8 |     4 | version | 7; 6 until it is upgraded      |
  * |     12 |     4 | reserved| zero                           |
  * </pre>
  */
@@ -32,12 +32,16 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final String LOCK = "lock", FORMAT = "format", STOPPED = "stopped";
     private static final int CRC = 0, MAGIC = 4, VERSION = 8, BYTES = 16;
-    private static final int MAGIC_VALUE = 0x4C4D5144, CURRENT_VERSION = 6;
+    private static final int MAGIC_VALUE = 0x4C4D5144, CURRENT_VERSION = 7;
+
+    /** Later versions only add to this one, so it opens without conversion. */
+    private static final int OLDEST_VERSION = 6;
 
     private final Disk disk;
     private final AutoCloseable lock;
     private final StoreId storeId;
     private final boolean stoppedInOrder;
+    private volatile int formatVersion = CURRENT_VERSION;
 
     /** Opens a directory with the random numbers of this machine; see {@link #DataDirectory(Disk, Randomness)}. */
     public DataDirectory(Disk disk) {
@@ -54,10 +58,10 @@ public final class DataDirectory implements AutoCloseable {
         this.disk = disk;
         this.lock = disk.lock(LOCK);
         try {
-            for (String directory : new String[] {COMMIT_LOG, QUEUES, CATALOG}) disk.createDirectories(directory);
             checkFormat();
+            for (String directory : new String[] {COMMIT_LOG, QUEUES, CATALOG}) disk.createDirectories(directory);
             this.storeId = StoreIdFile.readOrCreate(disk, randomness, isUsed());
-            this.stoppedInOrder = disk.exists(STOPPED) && versionIn(STOPPED) == CURRENT_VERSION;
+            this.stoppedInOrder = disk.exists(STOPPED) && versionIn(STOPPED) == formatVersion;
             if (disk.exists(STOPPED) && !stoppedInOrder) {
                 LOG.warn("LMQ119 A marker is damaged and is ignored [file={} offset=0]", disk.describe(STOPPED));
             }
@@ -83,6 +87,23 @@ public final class DataDirectory implements AutoCloseable {
         return stoppedInOrder;
     }
 
+    /** Whether the directory has the newest format, which older releases refuse. */
+    public boolean hasCurrentFormat() {
+        return formatVersion == CURRENT_VERSION;
+    }
+
+    /** Marks the directory with the newest format, durably. The write is in place, so it needs no free space. */
+    public void upgradeFormat() {
+        if (hasCurrentFormat()) return;
+        int previous = formatVersion;
+        formatVersion = CURRENT_VERSION;
+        writeVersion(FORMAT);
+        LOG.info(
+                "Upgraded the data directory from format {} to {}; older releases can no longer open it",
+                previous,
+                CURRENT_VERSION);
+    }
+
     /** Records that everything was closed cleanly. Must be the last call before {@link #close}. */
     public void markStopped() {
         writeVersion(STOPPED);
@@ -105,8 +126,13 @@ public final class DataDirectory implements AutoCloseable {
             return;
         }
         int version = versionIn(FORMAT);
-        if (version == CURRENT_VERSION) return;
-        if (version >= 0) throw unsupported("it has version " + version + ", this release reads " + CURRENT_VERSION);
+        if (version >= OLDEST_VERSION && version <= CURRENT_VERSION) {
+            formatVersion = version;
+            return;
+        }
+        if (version >= 0)
+            throw unsupported(
+                    "it has version " + version + ", this release reads " + OLDEST_VERSION + " to " + CURRENT_VERSION);
         if (isUsed()) { // otherwise it was torn at the very first start
             LOG.error(
                     "LMQ120 A file is damaged and is written again, since every log segment names its version too"
@@ -128,7 +154,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private void writeVersion(String path) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-        bytes.putInt(MAGIC, MAGIC_VALUE).putInt(VERSION, CURRENT_VERSION);
+        bytes.putInt(MAGIC, MAGIC_VALUE).putInt(VERSION, formatVersion);
         bytes.putInt(CRC, checksum(bytes));
         try (DiskFile file = disk.open(path, true)) {
             file.write(bytes.clear(), 0);

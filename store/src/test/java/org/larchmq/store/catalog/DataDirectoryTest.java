@@ -175,6 +175,40 @@ class DataDirectoryTest {
         assertThat(bytesOf(disk)).isEqualTo(format.array());
     }
 
+    private static SimulatedDisk stoppedWithFormat(int version) {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        new DataDirectory(disk).close();
+        ByteBuffer format = ByteBuffer.wrap(bytesOf(disk)).putInt(8, version);
+        var crc = new java.util.zip.CRC32C();
+        crc.update(format.array(), 4, 12);
+        for (String name : new String[] {"format", "stopped"}) {
+            try (DiskFile file = disk.open(name, true)) {
+                file.write(format.clear().putInt(0, (int) crc.getValue()), 0);
+            }
+        }
+        return disk;
+    }
+
+    @Test
+    void format6StaysUntilItIsUpgradedWhichNeedsNoFreeSpace() {
+        SimulatedDisk disk = stoppedWithFormat(6);
+        try (DataDirectory directory = new DataDirectory(disk)) {
+            assertThat(directory.wasStoppedInOrder()).isTrue();
+            assertThat(ByteBuffer.wrap(bytesOf(disk)).getInt(8)).isEqualTo(6);
+            disk.capacity(0);
+            directory.upgradeFormat();
+        }
+        assertThat(ByteBuffer.wrap(bytesOf(disk.afterPowerLoss())).getInt(8)).isEqualTo(7);
+    }
+
+    @Test
+    void aNewerFormatIsRefusedUntouched() {
+        SimulatedDisk disk = stoppedWithFormat(8);
+        assertThatThrownBy(() -> new DataDirectory(disk)).hasMessageContaining("version 8, this release reads 6 to 7");
+        assertThat(ByteBuffer.wrap(bytesOf(disk)).getInt(8)).isEqualTo(8);
+        assertThat(disk.exists("stopped")).isTrue();
+    }
+
     @Test
     void aLogWithoutAFormatFileIsNotTakenForANewDirectory() {
         SimulatedDisk disk = new SimulatedDisk(1);

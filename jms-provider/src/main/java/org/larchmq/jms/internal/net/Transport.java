@@ -157,6 +157,20 @@ public final class Transport {
         return welcome;
     }
 
+    /** Whether the negotiated protocol version is at least this one. Another broker may answer differently after a failover. */
+    public boolean supports(int protocolVersion) {
+        return welcome.version() >= protocolVersion;
+    }
+
+    /** Rejects a feature that the broker is too old for. The connection stays usable. */
+    public void require(int protocolVersion, String feature) throws JMSException {
+        if (supports(protocolVersion)) return;
+        throw JmsErrors.refused(
+                ErrorCode.UNSUPPORTED,
+                feature + " requires protocol version " + protocolVersion + ", but the broker at " + peer
+                        + " speaks version " + welcome.version() + "; upgrade the broker");
+    }
+
     /** Host and port of the broker. */
     public String peer() {
         return peer;

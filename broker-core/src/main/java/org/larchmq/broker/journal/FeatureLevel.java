@@ -1,0 +1,21 @@
+package org.larchmq.broker.journal;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Feature levels, which version everything that replicas read from each other's log: entry types, run-time settings and segment
+ * head records. A cluster stays at its level until {@code larchmq cluster upgrade} raises it, so brokers of two releases can
+ * run side by side and be rolled back. Standalone brokers and new clusters use {@link #LATEST}.
+ */
+@NullMarked
+public final class FeatureLevel {
+    /** Data format 6. */
+    public static final int V1 = 1;
+
+    /** Data format 7. */
+    public static final int V2 = 2;
+
+    public static final int LATEST = V2;
+
+    private FeatureLevel() {}
+}

@@ -1,0 +1,44 @@
+package org.larchmq.broker.policy;
+
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.FeatureLevel;
+
+/**
+ * Finds the feature level that a run-time setting needs. The log stores settings as text, and a broker that cannot parse one
+ * cannot lead. The grammar of level 1 is frozen here, so later names, values and notations are guarded without being listed.
+ */
+@NullMarked
+final class SettingCompatibility {
+    private static final String NUMBER = "\\d{1,9}";
+    private static final String DURATION = "(0+|\\d+ ?(ms|s|min|h|d))";
+    private static final String QUEUE_NAME = "(?s).+";
+
+    private static final Map<String, String> LEVEL_1_VALUES = Map.ofEntries(
+            Map.entry("paused", "true|false"),
+            Map.entry("ordering", "key|none"),
+            Map.entry("ordering.exhausted", "deadLetter|park"),
+            Map.entry("redelivery.maxDeliveries", NUMBER),
+            Map.entry("redelivery.delays", "\\s*" + DURATION + "(\\s*,\\s*" + DURATION + ")*\\s*"),
+            Map.entry("redelivery.deadLetterQueue", QUEUE_NAME),
+            Map.entry("expiry.queue", QUEUE_NAME),
+            Map.entry("limit.messages", "none|" + NUMBER),
+            Map.entry("limit.bytes", "none|\\d+ ?([KMGT]i)?B"),
+            Map.entry("limit.age", "none|" + DURATION),
+            Map.entry("limit.whenFull", "refuse|drop-oldest"));
+
+    private SettingCompatibility() {}
+
+    /** Returns the lowest level whose brokers all read this valid setting as this release does. */
+    static int requiredLevel(String pattern, String name, String value) {
+        String grammar = LEVEL_1_VALUES.get(name);
+        boolean isLevel1 = grammar != null && value.matches(grammar) && isLevel1Pattern(pattern);
+        return isLevel1 ? FeatureLevel.V1 : FeatureLevel.V2;
+    }
+
+    /** Level 1 requires the destination kind, and reads {@code #} as part of a name. */
+    private static boolean isLevel1Pattern(String pattern) {
+        if (!pattern.startsWith("queue://") && !pattern.startsWith("topic://")) return false;
+        return !("." + pattern.substring("queue://".length()) + ".").contains(".#.");
+    }
+}
