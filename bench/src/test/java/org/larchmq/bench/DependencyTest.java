@@ -26,6 +26,7 @@ class DependencyTest {
                         "picocli..",
                         "org.HdrHistogram..",
                         "java..",
+                        "org.jspecify..",
                         "javax.net.ssl",
                         "javax.transaction.xa..",
                         "jakarta.transaction..",

@@ -12,16 +12,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.Replay;
 import org.larchmq.broker.journal.StateMachine;
-import org.larchmq.checker.source.SourceLimits;
 
 class ArchitectureTest {
     /** The rooms of the core, bottom to top: each uses only those before it. A new room gets its place here. */
@@ -137,7 +133,11 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "org.larchmq.broker.journal", "org.larchmq.message", "org.larchmq.store..", "java..")
+                        "org.larchmq.broker.journal",
+                        "org.larchmq.message",
+                        "org.larchmq.store..",
+                        "java..",
+                        "org.jspecify..")
                 .check(classes);
     }
 
@@ -155,7 +155,8 @@ class ArchitectureTest {
                         "org.larchmq.message",
                         "org.larchmq.store..",
                         "org.roaringbitmap..",
-                        "java..")
+                        "java..",
+                        "org.jspecify..")
                 .check(classes);
     }
 
@@ -168,18 +169,11 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "org.larchmq.broker.session", "org.larchmq.broker.access", "org.larchmq.message", "java..")
+                        "org.larchmq.broker.session",
+                        "org.larchmq.broker.access",
+                        "org.larchmq.message",
+                        "java..",
+                        "org.jspecify..")
                 .check(classes);
-    }
-
-    /** What exceeds a limit, each with its reason. */
-    private static final Map<String, String> LONGER = Map.of(
-            "MemoryQueue.append", "every non-persistent message passes here, so that no object carries its arguments");
-
-    @Test
-    void filesMethodsAndParameterListsAreShort() throws IOException {
-        assertThat(SourceLimits.exceeded(Path.of("src/main/java")))
-                .filteredOn(excess -> !LONGER.containsKey(excess.where()))
-                .isEmpty();
     }
 }

@@ -15,7 +15,7 @@ class DependencyTest {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("org.larchmq.checker..", "java..", "javax.tools..", "com.sun.source..")
+                .resideInAnyPackage("org.larchmq.checker..", "java..", "org.jspecify..")
                 .check(checker);
     }
 }

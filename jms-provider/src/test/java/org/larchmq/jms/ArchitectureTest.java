@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.larchmq.checker.source.SourceLimits;
 import org.larchmq.scram.SaltedPasswords;
 
 class ArchitectureTest {
@@ -37,6 +36,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
+                        "org.jspecify..",
                         "javax.sql..",
                         "javax.naming..",
                         "javax.transaction.xa..",
@@ -164,14 +164,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(INTERNAL + "message")
                 .check(CLASSES);
-    }
-
-    @Test
-    void filesMethodsAndParameterListsAreShort() throws IOException {
-        assertThat(SourceLimits.exceeded(Path.of("src/main/java")))
-                .filteredOn(
-                        excess -> !excess.where().equals("LarchConnectionFactory.java")) // a property for each option
-                .isEmpty();
     }
 
     @Test

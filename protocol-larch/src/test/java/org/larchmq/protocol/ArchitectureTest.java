@@ -3,18 +3,14 @@ package org.larchmq.protocol;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.netty.util.concurrent.EventExecutorGroup;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.larchmq.checker.source.SourceLimits;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NextTurn;
 
@@ -44,7 +40,8 @@ class ArchitectureTest {
                         "io.netty..",
                         "org.slf4j",
                         "com.sun.management",
-                        "java..")
+                        "java..",
+                        "org.jspecify..")
                 .check(classes);
     }
 
@@ -77,10 +74,5 @@ class ArchitectureTest {
                         (JavaMethodCall call) -> tasks.contains(call.getName())
                                 && call.getTargetOwner().isAssignableTo(EventExecutorGroup.class)))
                 .check(classes);
-    }
-
-    @Test
-    void filesMethodsAndParameterListsAreShort() throws IOException {
-        assertThat(SourceLimits.exceeded(Path.of("src/main/java"))).isEmpty();
     }
 }

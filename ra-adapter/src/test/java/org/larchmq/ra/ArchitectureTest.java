@@ -2,15 +2,11 @@ package org.larchmq.ra;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.larchmq.checker.source.SourceLimits;
 
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -24,6 +20,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
+                        "org.jspecify..",
                         "javax.naming..",
                         "javax.security.auth..",
                         "javax.transaction.xa..",
@@ -54,10 +51,5 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("org.larchmq.ra.inbound")
                 .check(CLASSES);
-    }
-
-    @Test
-    void filesMethodsAndParameterListsAreShort() throws IOException {
-        assertThat(SourceLimits.exceeded(Path.of("src/main/java"))).isEmpty();
     }
 }

@@ -23,7 +23,8 @@ class SamplesTest {
                 .resideOutsideOfPackage("org.larchmq.samples.extensions")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("java..", "javax.naming..", "jakarta.jms..", "org.larchmq.samples..")
+                .resideInAnyPackage(
+                        "java..", "org.jspecify..", "javax.naming..", "jakarta.jms..", "org.larchmq.samples..")
                 .check(CLASSES);
     }
 
@@ -34,6 +35,7 @@ class SamplesTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
+                        "org.jspecify..",
                         "javax.naming..",
                         "jakarta.jms..",
                         "org.larchmq.jms",

@@ -21,6 +21,7 @@ class DependencyTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
+                        "org.jspecify..",
                         "javax.crypto..",
                         "javax.naming..",
                         "javax.security.auth.x500",

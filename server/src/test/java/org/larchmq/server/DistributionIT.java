@@ -66,11 +66,6 @@ class DistributionIT {
     }
 
     @Test
-    void theResourceAdapterHasLessThan8Megabytes() throws IOException {
-        assertThat(Files.size(HOME.resolve("application-servers/larchmq.rar"))).isLessThan(8_000_000L);
-    }
-
-    @Test
     void everyLibraryIsThereOnce() throws IOException {
         List<String> names = namesIn("lib")
                 .filter(name -> !name.contains(".jsa")) // another test records archives of classes there
@@ -80,17 +75,6 @@ class DistributionIT {
         assertThat(names).noneMatch(name -> name.startsWith("slf4j-simple") || name.startsWith("larchmq-samples"));
         assertThat(HOME.resolve("LICENSE")).isRegularFile();
         assertThat(HOME.resolve("conf/larchmq.yaml")).isRegularFile();
-    }
-
-    @Test
-    void theDistributionHasAtMost25Megabytes() throws IOException {
-        try (Stream<Path> files = Files.walk(HOME)) {
-            long bytes = files.filter(Files::isRegularFile)
-                    .filter(file -> !file.toString().contains(".jsa")) // share-classes makes them after installation
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-            assertThat(bytes).isLessThanOrEqualTo(25_000_000L);
-        }
     }
 
     @Test

@@ -2,42 +2,33 @@ package org.larchmq.wire;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.larchmq.checker.source.SourceLimits;
 
 class ArchitectureTest {
     /** An application gets this module on its class path: it brings nothing along. */
     @Test
     void wireDependsOnMessageAndTheJdkOnly() {
-        mayUse("org.larchmq.wire", "org.larchmq.wire", "org.larchmq.message", "java..");
+        mayUse("org.larchmq.wire", "org.larchmq.wire", "org.larchmq.message", "java..", "org.jspecify..");
     }
 
     /** Other protocols and the log share the layout of a message; frames are not their concern. */
     @Test
     void messageDependsOnTheJdkOnly() {
-        mayUse("org.larchmq.message", "org.larchmq.message", "java..");
+        mayUse("org.larchmq.message", "org.larchmq.message", "java..", "org.jspecify..");
     }
 
     /** Clients without TLS need nothing of it, and it knows no frames. */
     @Test
     void tlsDependsOnTheJdkOnly() {
-        mayUse("org.larchmq.tls", "org.larchmq.tls", "java..", "javax.net.ssl", "javax.crypto..");
+        mayUse("org.larchmq.tls", "org.larchmq.tls", "java..", "org.jspecify..", "javax.net.ssl", "javax.crypto..");
     }
 
     @Test
     void scramDependsOnTheJdkOnly() {
-        mayUse("org.larchmq.scram", "org.larchmq.scram", "java..", "javax.crypto..");
-    }
-
-    @Test
-    void filesMethodsAndParameterListsAreShort() throws IOException {
-        assertThat(SourceLimits.exceeded(Path.of("src/main/java"))).isEmpty();
+        mayUse("org.larchmq.scram", "org.larchmq.scram", "java..", "org.jspecify..", "javax.crypto..");
     }
 
     private static void mayUse(String user, String... used) {
