@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
 import org.larchmq.jms.LarchXAConnectionFactory;
@@ -35,6 +36,7 @@ public final class LarchResourceAdapter implements ResourceAdapter {
 
     private final Map<Activated, Active> activations = new HashMap<>();
     private final LarchXAConnectionFactory family = new LarchXAConnectionFactory();
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile Login login = Login.DEFAULT;
     private volatile Server server;
 
@@ -98,9 +100,12 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     @Override
     public void stop() {
         List<Active> left;
-        synchronized (activations) {
+        lock.lock();
+        try {
             left = List.copyOf(activations.values());
             activations.clear();
+        } finally {
+            lock.unlock();
         }
         left.forEach(each -> each.activation.end());
         if (server != null) server.timer().cancel();
@@ -121,8 +126,11 @@ public final class LarchResourceAdapter implements ResourceAdapter {
         ChosenBroker broker = own.broker(this);
         EndpointActivation activation =
                 new EndpointActivation(endpoints, own.subscription(), broker, own.reconnecting(), server);
-        synchronized (activations) {
+        lock.lock();
+        try {
             activations.put(new Activated(endpoints, spec), new Active(activation, broker));
+        } finally {
+            lock.unlock();
         }
         activation.begin();
     }
@@ -137,8 +145,11 @@ public final class LarchResourceAdapter implements ResourceAdapter {
     @Override
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
         Active active;
-        synchronized (activations) {
+        lock.lock();
+        try {
             active = activations.remove(new Activated(endpoints, spec));
+        } finally {
+            lock.unlock();
         }
         if (active != null) active.activation.end();
     }
@@ -177,12 +188,15 @@ public final class LarchResourceAdapter implements ResourceAdapter {
 
     /** Returns the broker as active beans have found it: the thread that recovers does not see the names of applications. */
     private List<ChosenBroker> asActivated(ChosenBroker broker) {
-        synchronized (activations) {
+        lock.lock();
+        try {
             List<ChosenBroker> found = activations.values().stream()
                     .map(Active::broker)
                     .filter(broker::isChosenLike)
                     .toList();
             return found.isEmpty() ? List.of(broker) : found;
+        } finally {
+            lock.unlock();
         }
     }
 

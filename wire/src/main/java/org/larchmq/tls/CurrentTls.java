@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -33,6 +34,7 @@ public final class CurrentTls {
 
     private final TlsFiles files;
     private final PeerCheck peers;
+    private final ReentrantLock lock = new ReentrantLock();
     private Contents contents;
     private volatile Tls last;
 
@@ -80,28 +82,33 @@ public final class CurrentTls {
      * @throws TlsException when they cannot be used, or would replace a valid certificate by one that is out of date;
      *     {@link #last} stays as it is
      */
-    public synchronized Tls read() throws TlsException {
-        Contents now = new Contents(
-                bytes(files.certificate(), "certificate"),
-                bytes(files.key(), "key"),
-                password(files.keyPassword(), "key"),
-                bytes(files.trust(), "trusted certificates"),
-                password(files.trustPassword(), "trusted certificates"));
-        if (now.isSame(contents)) return last;
-        Identity own = files.certificate() == null ? null : identity(now);
-        if (own != null && last != null) checkReplacement(last.certificate(), own.chain[0]);
+    public Tls read() throws TlsException {
+        lock.lock();
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            X509Certificate shown = own == null ? null : own.chain[0];
-            var trust = trustManagers(now);
-            trust[0] = new CheckedTrust((X509ExtendedTrustManager) trust[0], peers, shown);
-            context.init(own == null ? null : keyManagers(own), trust, null);
-            last = new Tls(context, shown, own == null ? null : own.firstToExpire());
-        } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException("TLS cannot be used: " + e.getMessage(), e);
+            Contents now = new Contents(
+                    bytes(files.certificate(), "certificate"),
+                    bytes(files.key(), "key"),
+                    password(files.keyPassword(), "key"),
+                    bytes(files.trust(), "trusted certificates"),
+                    password(files.trustPassword(), "trusted certificates"));
+            if (now.isSame(contents)) return last;
+            Identity own = files.certificate() == null ? null : identity(now);
+            if (own != null && last != null) checkReplacement(last.certificate(), own.chain[0]);
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                X509Certificate shown = own == null ? null : own.chain[0];
+                var trust = trustManagers(now);
+                trust[0] = new CheckedTrust((X509ExtendedTrustManager) trust[0], peers, shown);
+                context.init(own == null ? null : keyManagers(own), trust, null);
+                last = new Tls(context, shown, own == null ? null : own.firstToExpire());
+            } catch (GeneralSecurityException | IOException e) {
+                throw new TlsException("TLS cannot be used: " + e.getMessage(), e);
+            }
+            contents = now;
+            return last;
+        } finally {
+            lock.unlock();
         }
-        contents = now;
-        return last;
     }
 
     /** Keeps a valid certificate in use: the other ends would refuse one that is out of date. */

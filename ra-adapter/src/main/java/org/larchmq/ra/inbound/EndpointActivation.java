@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.spi.BackOff;
 
 /**
@@ -43,6 +44,7 @@ public final class EndpointActivation implements Work {
     private final Server server;
     private final BackOff pauses;
     private final Set<String> loggedCauses = new HashSet<>();
+    private final ReentrantLock lock = new ReentrantLock();
     private Listening listening;
     private boolean isConnecting = true;
     private long attempts;
@@ -74,15 +76,23 @@ public final class EndpointActivation implements Work {
     /** Ends the connection. Returns when no instance of the bean works on a message, or the close timeout is over. */
     public void end() {
         Listening last;
-        synchronized (this) {
+        lock.lock();
+        try {
             over = true;
             last = listening;
+        } finally {
+            lock.unlock();
         }
         if (last != null) last.close();
     }
 
-    private synchronized boolean isOver() {
-        return over;
+    private boolean isOver() {
+        lock.lock();
+        try {
+            return over;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void pause() {
@@ -103,14 +113,20 @@ public final class EndpointActivation implements Work {
     @Override
     public void run() {
         Listening lost;
-        synchronized (this) {
+        lock.lock();
+        try {
             if (over) return;
             lost = listening;
+        } finally {
+            lock.unlock();
         }
         if (lost != null) {
             lost.close();
-            synchronized (this) {
+            lock.lock();
+            try {
                 listening = null;
+            } finally {
+                lock.unlock();
             }
             // a broker that drops each connection must not be flooded
             failed("the connection was lost, or the broker ended the consumer", null);
@@ -132,7 +148,8 @@ public final class EndpointActivation implements Work {
         Listening made = Listening.open(endpoints, subscription, broker.factory(), server, this::mayBeLost);
         boolean isInUse = false;
         try {
-            synchronized (this) {
+            lock.lock();
+            try {
                 if (over) return;
                 made.start();
                 listening = made;
@@ -141,6 +158,8 @@ public final class EndpointActivation implements Work {
                 loggedCauses.clear();
                 attempts = 0;
                 pauses.reset();
+            } finally {
+                lock.unlock();
             }
         } finally {
             if (!isInUse) made.close();
@@ -151,9 +170,12 @@ public final class EndpointActivation implements Work {
 
     /** Connects again if the connection is lost. Called whenever the client reports a failure. */
     private void mayBeLost() {
-        synchronized (this) {
+        lock.lock();
+        try {
             if (over || isConnecting || listening.isAlive()) return;
             isConnecting = true;
+        } finally {
+            lock.unlock();
         }
         begin();
     }
@@ -165,25 +187,30 @@ public final class EndpointActivation implements Work {
     }
 
     /** Tries again later. Warns once per outage, and again when the kind of cause changes, as to a refused login. */
-    private synchronized void failed(String why, Throwable cause) {
-        if (over) return;
-        String what =
-                "The message-driven bean " + nameOf(endpoints) + " cannot listen to " + subscription + " at " + broker;
-        if (attempts++ == reconnecting.maxAttempts()) {
+    private void failed(String why, Throwable cause) {
+        lock.lock();
+        try {
+            if (over) return;
+            String what = "The message-driven bean " + nameOf(endpoints) + " cannot listen to " + subscription + " at "
+                    + broker;
+            if (attempts++ == reconnecting.maxAttempts()) {
+                LOG.log(
+                        Level.ERROR,
+                        "LMQ703 " + what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
+                                + "); deploy its application again when this is resolved: " + why,
+                        cause);
+                return;
+            }
+            boolean isNew = loggedCauses.add(kindOf(cause));
             LOG.log(
-                    Level.ERROR,
-                    "LMQ703 " + what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
-                            + "); deploy its application again when this is resolved: " + why,
+                    isNew ? Level.WARNING : Level.DEBUG,
+                    "LMQ702 " + what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: "
+                            + why,
                     cause);
-            return;
+            pause();
+        } finally {
+            lock.unlock();
         }
-        boolean isNew = loggedCauses.add(kindOf(cause));
-        LOG.log(
-                isNew ? Level.WARNING : Level.DEBUG,
-                "LMQ702 " + what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: "
-                        + why,
-                cause);
-        pause();
     }
 
     /** Returns the same text for causes that need no warning each. @param cause null for a lost connection */

@@ -19,6 +19,7 @@ import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAResource;
 import org.larchmq.jms.spi.EndpointListener;
 
@@ -38,11 +39,12 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     private final XAResource resource;
     private final Redelivering redelivering;
     private final Server server;
+    private final ReentrantLock lock = new ReentrantLock();
     private MessageEndpoint endpoint;
     private volatile Thread runner;
     private Runnable afterRun; // of the runner; null for nothing
-    private boolean isDelivering; // guarded by this
-    private boolean isClosed; // guarded by this
+    private boolean isDelivering; // guarded by lock
+    private boolean isClosed; // guarded by lock
 
     /** @param resource null without transactions */
     EndpointSession(
@@ -143,8 +145,13 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     }
 
     /** A bean that has deactivated itself could not close its session, which may have been lent more messages. */
-    private synchronized void checkActive() throws UnavailableException {
-        if (isClosed) throw new UnavailableException("the message-driven bean has been deactivated");
+    private void checkActive() throws UnavailableException {
+        lock.lock();
+        try {
+            if (isClosed) throw new UnavailableException("the message-driven bean has been deactivated");
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -208,9 +215,14 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
         }
     }
 
-    private synchronized void setDelivering(boolean delivers) {
-        isDelivering = delivers;
-        if (isClosed && !delivers) discard();
+    private void setDelivering(boolean delivers) {
+        lock.lock();
+        try {
+            isDelivering = delivers;
+            if (isClosed && !delivers) discard();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void discard() {
@@ -226,9 +238,12 @@ final class EndpointSession implements ServerSession, Work, EndpointListener {
     /** Waits for the bean, then lets it go. One that outlasts the wait is let go by its own thread, after its transaction. */
     void close() {
         Listening.quietly(session::close);
-        synchronized (this) {
+        lock.lock();
+        try {
             isClosed = true;
             if (!isDelivering) discard();
+        } finally {
+            lock.unlock();
         }
     }
 }

@@ -11,12 +11,14 @@ import jakarta.jms.QueueConnection;
 import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicConnection;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The connection that an application holds. It has at most one session, as the Jakarta EE platform demands, and goes with
  * its application from managed connection to managed connection.
  */
 public final class ConnectionHandle implements QueueConnection, TopicConnection {
+    private final ReentrantLock lock = new ReentrantLock();
     private static final String SET_IN_FACTORY = "set it in the connection factory";
 
     private volatile LarchManagedConnection managed;
@@ -35,17 +37,22 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     }
 
     /** Returns the managed connection that the handle had until now. */
-    synchronized LarchManagedConnection moveTo(LarchManagedConnection to) throws jakarta.resource.ResourceException {
-        LarchManagedConnection before = managed;
-        if (before == to) return null;
-        managed = to;
+    LarchManagedConnection moveTo(LarchManagedConnection to) throws jakarta.resource.ResourceException {
+        lock.lock();
         try {
-            if (session != null) session.closeOpened();
-            if (started) to.connection().start();
-        } catch (JMSException e) {
-            throw new jakarta.resource.ResourceException("the connection cannot be started: " + e.getMessage(), e);
+            LarchManagedConnection before = managed;
+            if (before == to) return null;
+            managed = to;
+            try {
+                if (session != null) session.closeOpened();
+                if (started) to.connection().start();
+            } catch (JMSException e) {
+                throw new jakarta.resource.ResourceException("the connection cannot be started: " + e.getMessage(), e);
+            }
+            return before;
+        } finally {
+            lock.unlock();
         }
-        return before;
     }
 
     void invalidate() {
@@ -55,15 +62,20 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     // Sessions.
 
     @Override
-    public synchronized SessionHandle createSession() throws JMSException {
-        managed();
-        if (session != null && !session.isClosed()) {
-            throw new IllegalStateException(
-                    "a connection has at most one open session in a server (Jakarta EE platform,"
-                            + " section 6.7); close the other one, or use another connection");
+    public SessionHandle createSession() throws JMSException {
+        lock.lock();
+        try {
+            managed();
+            if (session != null && !session.isClosed()) {
+                throw new IllegalStateException(
+                        "a connection has at most one open session in a server (Jakarta EE platform,"
+                                + " section 6.7); close the other one, or use another connection");
+            }
+            session = new SessionHandle(this);
+            return session;
+        } finally {
+            lock.unlock();
         }
-        session = new SessionHandle(this);
-        return session;
     }
 
     /** @param sessionMode is ignored: the server's transaction decides, or else messages are acknowledged automatically */
@@ -93,9 +105,14 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     // The connection.
 
     @Override
-    public synchronized void start() throws JMSException {
-        managed().connection().start();
-        started = true;
+    public void start() throws JMSException {
+        lock.lock();
+        try {
+            managed().connection().start();
+            started = true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Gives the connection back to the pool. */
@@ -103,10 +120,13 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     public void close() throws JMSException {
         LarchManagedConnection now = null;
         try {
-            synchronized (this) {
+            lock.lock();
+            try {
                 now = managed;
                 managed = null;
                 if (now != null && session != null) session.close();
+            } finally {
+                lock.unlock();
             }
         } finally {
             if (now != null) now.closed(this); // or else the pool would never get the connection back

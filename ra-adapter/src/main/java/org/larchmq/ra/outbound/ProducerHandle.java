@@ -10,12 +10,14 @@ import jakarta.jms.Queue;
 import jakarta.jms.QueueSender;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicPublisher;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.spi.ContextSession;
 
 /** The producer that an application holds. It is made again, as it was, when its session has another connection. */
 final class ProducerHandle implements QueueSender, TopicPublisher {
     private final SessionHandle session;
     private final Destination destination;
+    private final ReentrantLock lock = new ReentrantLock();
     private ContextSession madeIn;
     private MessageProducer behind;
     /** Null until one is changed. Kept here, because the pool may have closed the last connection by the next call. */
@@ -30,15 +32,20 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
         behind(); // shows whether the broker accepts the destination
     }
 
-    private synchronized MessageProducer behind() throws JMSException {
-        if (closed) throw new IllegalStateException("the producer is closed");
-        ContextSession now = session.behind();
-        if (now == madeIn) return behind;
-        MessageProducer made = now.createProducer(destination);
-        if (settings != null) settings.applyTo(made);
-        madeIn = now;
-        behind = made;
-        return made;
+    private MessageProducer behind() throws JMSException {
+        lock.lock();
+        try {
+            if (closed) throw new IllegalStateException("the producer is closed");
+            ContextSession now = session.behind();
+            if (now == madeIn) return behind;
+            MessageProducer made = now.createProducer(destination);
+            if (settings != null) settings.applyTo(made);
+            madeIn = now;
+            behind = made;
+            return made;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private record Settings(int mode, int priority, long ttlMillis, long delayMillis, boolean noId, boolean noTime) {
@@ -67,17 +74,27 @@ final class ProducerHandle implements QueueSender, TopicPublisher {
         void of(MessageProducer producer) throws JMSException;
     }
 
-    private synchronized void change(Change change) throws JMSException {
-        MessageProducer producer = behind();
-        change.of(producer);
-        settings = Settings.of(producer);
+    private void change(Change change) throws JMSException {
+        lock.lock();
+        try {
+            MessageProducer producer = behind();
+            change.of(producer);
+            settings = Settings.of(producer);
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Override
-    public synchronized void close() throws JMSException {
-        if (closed) return;
-        closed = true;
-        behind.close();
+    public void close() throws JMSException {
+        lock.lock();
+        try {
+            if (closed) return;
+            closed = true;
+            behind.close();
+        } finally {
+            lock.unlock();
+        }
     }
 
     // Settings.

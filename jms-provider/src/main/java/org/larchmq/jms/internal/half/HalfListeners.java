@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.message.Delivery;
@@ -38,6 +39,7 @@ public final class HalfListeners {
     private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
     private final Set<HalfFrames.Half> running = ConcurrentHashMap.newKeySet();
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final ReentrantLock lock = new ReentrantLock();
     private boolean hasThread;
 
     public HalfListeners(Halves halves, ObjectTrust trust) {
@@ -100,28 +102,39 @@ public final class HalfListeners {
     // ---- questions
 
     /** Takes a question. Called by the thread that reads, and does not block. @param body a copy */
-    public synchronized void asked(ByteBuffer body) {
-        if (waiting.size() >= MOST_WAITING) return; // it is asked again
-        ByteReader in = new ByteReader(body);
-        String group = in.getShortString();
-        HalfFrames.Half half = HalfFrames.Half.decode(in);
-        Listener listener = listeners.get(group);
-        if (listener == null) return;
-        waiting.add(() -> answer(group, half, listener, in));
-        if (hasThread) return;
-        ClassLoader loader = listener.getClass().getClassLoader(); // not that of the thread that reads
-        Threads.forApplication(this::run, "larchmq-checks", loader).start(); // may fail; the next question tries again
-        hasThread = true;
+    public void asked(ByteBuffer body) {
+        lock.lock();
+        try {
+            if (waiting.size() >= MOST_WAITING) return; // it is asked again
+            ByteReader in = new ByteReader(body);
+            String group = in.getShortString();
+            HalfFrames.Half half = HalfFrames.Half.decode(in);
+            Listener listener = listeners.get(group);
+            if (listener == null) return;
+            waiting.add(() -> answer(group, half, listener, in));
+            if (hasThread) return;
+            ClassLoader loader = listener.getClass().getClassLoader(); // not that of the thread that reads
+            Threads.forApplication(this::run, "larchmq-checks", loader)
+                    .start(); // may fail; the next question tries again
+            hasThread = true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void run() {
         for (Runnable next = next(); next != null; next = next()) next.run();
     }
 
-    private synchronized Runnable next() {
-        Runnable next = waiting.poll();
-        hasThread = next != null;
-        return next;
+    private Runnable next() {
+        lock.lock();
+        try {
+            Runnable next = waiting.poll();
+            hasThread = next != null;
+            return next;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void answer(String group, HalfFrames.Half half, Listener listener, ByteReader in) {

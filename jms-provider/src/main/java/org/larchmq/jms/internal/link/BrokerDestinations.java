@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Transport;
@@ -30,9 +31,11 @@ public final class BrokerDestinations {
 
     private final Handles handles = new Handles(HANDLES);
     private final Map<String, LarchDestination> ownTemporaries = new ConcurrentHashMap<>();
-    private final Object renewing = new Object(); // not this, which restore() holds while it waits for the broker
+    private final ReentrantLock renewing =
+            new ReentrantLock(); // not lock, which restore() holds while it waits for the broker
     private final Link link;
     private final int timeoutMillis;
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile Set<LarchDestination> refused = Set.of(); // when the connection was restored
     private volatile boolean mayBeGone;
     private int renewals; // guarded by renewing
@@ -76,19 +79,30 @@ public final class BrokerDestinations {
     }
 
     /** Returns false when the transport has been replaced meanwhile, perhaps by one to another broker. */
-    private synchronized boolean remember(Transport from, LarchDestination destination, int handle) {
-        if (from.end() != null || from != link.transport()) return false;
-        synchronized (renewing) {
-            handles.put(destination, handle);
-            renewals++;
+    private boolean remember(Transport from, LarchDestination destination, int handle) {
+        lock.lock();
+        try {
+            if (from.end() != null || from != link.transport()) return false;
+            renewing.lock();
+            try {
+                handles.put(destination, handle);
+                renewals++;
+            } finally {
+                renewing.unlock();
+            }
+            return true;
+        } finally {
+            lock.unlock();
         }
-        return true;
     }
 
     /** Changes whenever a destination may have got another handle. It includes every handle that was returned before. */
     public int renewals() {
-        synchronized (renewing) {
+        renewing.lock();
+        try {
             return renewals;
+        } finally {
+            renewing.unlock();
         }
     }
 
@@ -191,27 +205,32 @@ public final class BrokerDestinations {
      *
      * @throws JMSException when the transport is lost, or its broker is stopping; then nothing is forgotten
      */
-    public synchronized void restore(Transport to) throws JMSException {
-        Map<LarchDestination, Integer> restored = new HashMap<>();
-        Set<LarchDestination> unknown = new HashSet<>();
-        List<LarchDestination> asked = known();
-        List<Transport.PendingRequest> requests = new ArrayList<>();
-        for (LarchDestination destination : asked) {
-            boolean own = ownTemporaries.containsKey(destination.name());
-            requests.add(to.ask((id, out) -> {
-                if (own) new Frames.RestoreDestination(id, destination.kind(), destination.name()).encode(out);
-                else new Frames.OpenDestination(id, destination.kind(), destination.name()).encode(out);
-            }));
+    public void restore(Transport to) throws JMSException {
+        lock.lock();
+        try {
+            Map<LarchDestination, Integer> restored = new HashMap<>();
+            Set<LarchDestination> unknown = new HashSet<>();
+            List<LarchDestination> asked = known();
+            List<Transport.PendingRequest> requests = new ArrayList<>();
+            for (LarchDestination destination : asked) {
+                boolean own = ownTemporaries.containsKey(destination.name());
+                requests.add(to.ask((id, out) -> {
+                    if (own) new Frames.RestoreDestination(id, destination.kind(), destination.name()).encode(out);
+                    else new Frames.OpenDestination(id, destination.kind(), destination.name()).encode(out);
+                }));
+            }
+            to.outbound().flush();
+            for (int i = 0; i < asked.size(); i++) {
+                Frames.Reply reply = requests.get(i).await(timeoutMillis);
+                if (reply.code() == ErrorCode.STOPPING) throw JmsErrors.refused(reply.code(), reply.text());
+                if (reply.code() == ErrorCode.OK) restored.put(asked.get(i), (int) reply.value());
+                else unknown.add(asked.get(i));
+            }
+            handles.replaceBy(restored);
+            refused = unknown;
+        } finally {
+            lock.unlock();
         }
-        to.outbound().flush();
-        for (int i = 0; i < asked.size(); i++) {
-            Frames.Reply reply = requests.get(i).await(timeoutMillis);
-            if (reply.code() == ErrorCode.STOPPING) throw JmsErrors.refused(reply.code(), reply.text());
-            if (reply.code() == ErrorCode.OK) restored.put(asked.get(i), (int) reply.value());
-            else unknown.add(asked.get(i));
-        }
-        handles.replaceBy(restored);
-        refused = unknown;
     }
 
     /** Includes the connection's temporary destinations, however long ago they were used. */

@@ -1,6 +1,7 @@
 package org.larchmq.jms.internal.link;
 
 import jakarta.jms.JMSException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.FrameType;
@@ -16,6 +17,7 @@ public final class ProducerIdentity {
     private final Binding binding;
     private final int index;
     private final long id;
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile int declaredIn = NOWHERE;
     private volatile boolean isDeclaredByRequest;
 
@@ -34,10 +36,13 @@ public final class ProducerIdentity {
     /** Tells the broker about this producer before anything else is sent on the route. Does nothing the second time. */
     public void declareOn(Binding.Route route) throws JMSException {
         if (declaredIn == route.epoch()) return;
-        synchronized (this) {
+        lock.lock();
+        try {
             if (declaredIn == route.epoch()) return;
             route.transport().outbound().append(out -> encode(FrameType.PRODUCER, out));
             declaredIn = route.epoch();
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.internal.time.Clock;
 
 /**
@@ -26,6 +27,7 @@ public final class Flusher {
     private final Clock clock;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     private final Poller.Registration polling;
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile Thread thread;
     private volatile boolean parked;
     private volatile boolean isWatchDue;
@@ -117,20 +119,30 @@ public final class Flusher {
         return untilDue;
     }
 
-    private synchronized Thread start() {
-        if (thread == null && !stopped) {
-            polling.open();
-            Thread made = Threads.daemon(this::run, name + "-flusher");
-            made.start(); // may fail; the next one tries again
-            thread = made;
+    private Thread start() {
+        lock.lock();
+        try {
+            if (thread == null && !stopped) {
+                polling.open();
+                Thread made = Threads.daemon(this::run, name + "-flusher");
+                made.start(); // may fail; the next one tries again
+                thread = made;
+            }
+            return thread;
+        } finally {
+            lock.unlock();
         }
-        return thread;
     }
 
-    synchronized void stop() {
-        stopped = true;
-        polling.close();
-        LockSupport.unpark(thread);
+    void stop() {
+        lock.lock();
+        try {
+            stopped = true;
+            polling.close();
+            LockSupport.unpark(thread);
+        } finally {
+            lock.unlock();
+        }
     }
 
     Thread thread() {

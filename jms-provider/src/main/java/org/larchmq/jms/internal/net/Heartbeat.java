@@ -1,6 +1,7 @@
 package org.larchmq.jms.internal.net;
 
 import java.net.SocketTimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.wire.Frames;
 
 /**
@@ -16,7 +17,8 @@ final class Heartbeat {
     private final Outbound outbound;
     private final Runnable ping;
     private final Intervals whenReceiving;
-    private Silence watched; // guarded by this; null after the stop
+    private final ReentrantLock lock = new ReentrantLock();
+    private Silence watched; // guarded by lock; null after the stop
 
     /**
      * @param tickMillis    the time between two checks; 0 for none
@@ -59,15 +61,25 @@ final class Heartbeat {
     }
 
     /** Changes to the intervals of a connection that receives, for as long as it lasts. */
-    synchronized void expectDeliveries() {
-        if (watched == null || watched.intervals.equals(whenReceiving)) return;
-        watched.stop();
-        watched = new Silence(whenReceiving);
+    void expectDeliveries() {
+        lock.lock();
+        try {
+            if (watched == null || watched.intervals.equals(whenReceiving)) return;
+            watched.stop();
+            watched = new Silence(whenReceiving);
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized void stop() {
-        if (watched != null) watched.stop();
-        watched = null;
+    void stop() {
+        lock.lock();
+        try {
+            if (watched != null) watched.stop();
+            watched = null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Counts the silence of both sides, in the timer's thread, from when it is made. */

@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Runs a short check for every busy connection, many times a second, in one thread. If each connection timed its own checks,
@@ -23,12 +24,13 @@ final class Poller {
 
     private final String name;
     private final long intervalNanos;
+    private final ReentrantLock lock = new ReentrantLock();
     /** A stack that is linked through its members, so that a full heap cannot make it lose one. */
     private final AtomicReference<Registration> nextRound = new AtomicReference<>();
 
     private volatile Thread thread;
     private volatile boolean asleep;
-    private int registrations; // guarded by this
+    private int registrations; // guarded by lock
 
     /** Finds out whether a connection has work, and wakes the thread that does it. Must neither wait nor throw. */
     @FunctionalInterface
@@ -51,15 +53,20 @@ final class Poller {
         return new Registration(check);
     }
 
-    private synchronized void open(Registration registration) {
-        if (registration.isOpened || registration.isClosed) return;
-        if (thread == null) {
-            Thread made = Threads.daemon(this::poll, name);
-            made.start(); // may fail; the next caller tries again
-            thread = made;
+    private void open(Registration registration) {
+        lock.lock();
+        try {
+            if (registration.isOpened || registration.isClosed) return;
+            if (thread == null) {
+                Thread made = Threads.daemon(this::poll, name);
+                made.start(); // may fail; the next caller tries again
+                thread = made;
+            }
+            registrations++;
+            registration.isOpened = true;
+        } finally {
+            lock.unlock();
         }
-        registrations++;
-        registration.isOpened = true;
     }
 
     /** Returns null while there is none. */
@@ -100,11 +107,16 @@ final class Poller {
         return true;
     }
 
-    private synchronized boolean endIfUnused() {
-        if (registrations > 0) return false;
-        asleep = false;
-        thread = null;
-        return true;
+    private boolean endIfUnused() {
+        lock.lock();
+        try {
+            if (registrations > 0) return false;
+            asleep = false;
+            thread = null;
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void park(long nanos) {
@@ -117,7 +129,7 @@ final class Poller {
         private final Check check;
         private final AtomicInteger state = new AtomicInteger(IDLE);
         private Registration next;
-        private boolean isOpened; // guarded by the poller
+        private boolean isOpened; // guarded by the poller's lock
         private volatile boolean isClosed;
 
         private Registration(Check check) {
@@ -138,9 +150,12 @@ final class Poller {
 
         /** Ends the checks. A run that is under way is completed. */
         void close() {
-            synchronized (Poller.this) {
+            lock.lock();
+            try {
                 if (isOpened && !isClosed) registrations--;
                 isClosed = true;
+            } finally {
+                lock.unlock();
             }
         }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,8 @@ final class Sweeps {
     private static final Logger LOG = LoggerFactory.getLogger(Sweeps.class);
 
     private final Timer timer;
-    private final Map<Integer, Sweep> byIntervalMillis = new HashMap<>(); // guarded by this
+    private final Map<Integer, Sweep> byIntervalMillis = new HashMap<>(); // guarded by lock
+    private final ReentrantLock lock = new ReentrantLock();
 
     /** Repeats a task until the result is cancelled. */
     interface Timer {
@@ -30,10 +32,18 @@ final class Sweeps {
     }
 
     /** Adds a check. Its first run comes after an interval or earlier. A check that throws is not run again. */
-    synchronized Check add(int intervalMillis, Runnable task) {
-        Check check = new Check(intervalMillis, task);
-        byIntervalMillis.computeIfAbsent(intervalMillis, this::begin).checks().add(check);
-        return check;
+    Check add(int intervalMillis, Runnable task) {
+        lock.lock();
+        try {
+            Check check = new Check(intervalMillis, task);
+            byIntervalMillis
+                    .computeIfAbsent(intervalMillis, this::begin)
+                    .checks()
+                    .add(check);
+            return check;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Sweep begin(int intervalMillis) {
@@ -41,11 +51,18 @@ final class Sweeps {
         return new Sweep(checks, timer.every(intervalMillis, () -> checks.forEach(Check::run)));
     }
 
-    private synchronized void remove(Check check) {
-        Sweep sweep = byIntervalMillis.get(check.intervalMillis);
-        if (sweep == null || !sweep.checks().remove(check) || !sweep.checks().isEmpty()) return;
-        sweep.schedule().cancel(false);
-        byIntervalMillis.remove(check.intervalMillis);
+    private void remove(Check check) {
+        lock.lock();
+        try {
+            Sweep sweep = byIntervalMillis.get(check.intervalMillis);
+            if (sweep == null
+                    || !sweep.checks().remove(check)
+                    || !sweep.checks().isEmpty()) return;
+            sweep.schedule().cancel(false);
+            byIntervalMillis.remove(check.intervalMillis);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** A task that is run again and again. */

@@ -7,7 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.net.PendingSend;
@@ -29,6 +30,8 @@ final class Unanswered implements PendingSend.Sink {
     private final CompletionQueue completions;
     private final Runnable repeat;
     private final Clock clock;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
     private volatile boolean hasRefused;
     private boolean over;
 
@@ -121,22 +124,32 @@ final class Unanswered implements PendingSend.Sink {
     }
 
     /** Keeps a message that is about to be sent for the first time. */
-    synchronized void add(Sent sent, Attempt first, int handle) {
-        sent.since = first.on.welcome().position();
-        sent.store = first.on.welcome().storeId();
-        sent.last = first;
-        sent.handle = handle;
-        sends.add(sent);
+    void add(Sent sent, Attempt first, int handle) {
+        lock.lock();
+        try {
+            sent.since = first.on.welcome().position();
+            sent.store = first.on.welcome().storeId();
+            sent.last = first;
+            sent.handle = handle;
+            sends.add(sent);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Remembers that a message was sent again on another transport. */
-    synchronized void again(Sent sent, Attempt attempt, int handle) {
-        sent.last = attempt;
-        sent.handle = handle;
-        sent.resent = true;
-        refused.remove(sent);
-        hasRefused = !refused.isEmpty();
-        notifyAll();
+    void again(Sent sent, Attempt attempt, int handle) {
+        lock.lock();
+        try {
+            sent.last = attempt;
+            sent.handle = handle;
+            sent.resent = true;
+            refused.remove(sent);
+            hasRefused = !refused.isEmpty();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     // Destinations whose handle has changed.
@@ -146,35 +159,60 @@ final class Unanswered implements PendingSend.Sink {
      * by a client that had lost its connection, a permanent one by its next use. Nothing was stored. There is one such
      * attempt.
      */
-    synchronized boolean mayRepeat(Sent sent) {
-        return !sent.repeated && !over && sent.last.send.failure() instanceof InvalidDestinationException;
+    boolean mayRepeat(Sent sent) {
+        lock.lock();
+        try {
+            return !sent.repeated && !over && sent.last.send.failure() instanceof InvalidDestinationException;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Takes out the oldest refused send that waits to be repeated; null for none. */
-    synchronized Sent nextRefused() {
-        var first = refused.iterator();
-        if (!first.hasNext()) return null;
-        Sent sent = first.next();
-        first.remove();
-        hasRefused = !refused.isEmpty();
-        return sent;
+    Sent nextRefused() {
+        lock.lock();
+        try {
+            var first = refused.iterator();
+            if (!first.hasNext()) return null;
+            Sent sent = first.next();
+            first.remove();
+            hasRefused = !refused.isEmpty();
+            return sent;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    synchronized int handle(Sent sent) {
-        return sent.handle;
+    int handle(Sent sent) {
+        lock.lock();
+        try {
+            return sent.handle;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Remembers that a message is about to be repeated under another handle. */
-    synchronized void repeats(Sent sent, Attempt attempt, int handle) {
-        sent.repeated = true;
-        sent.last = attempt;
-        sent.handle = handle;
-        notifyAll();
+    void repeats(Sent sent, Attempt attempt, int handle) {
+        lock.lock();
+        try {
+            sent.repeated = true;
+            sent.last = attempt;
+            sent.handle = handle;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Marks an attempt whose transport was lost before the message left, so that the next transport gets it. */
-    synchronized void lostBeforeSent(Attempt attempt) {
-        attempt.send.giveUp(attempt.on.end());
+    void lostBeforeSent(Attempt attempt) {
+        lock.lock();
+        try {
+            attempt.send.giveUp(attempt.on.end());
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -183,20 +221,25 @@ final class Unanswered implements PendingSend.Sink {
      *
      * @param isOutdated whether the destination has another handle by now
      */
-    synchronized Outdated awaitRefusal(BiPredicate<LarchDestination, Integer> isOutdated, long deadlineNanos)
+    Outdated awaitRefusal(BiPredicate<LarchDestination, Integer> isOutdated, long deadlineNanos)
             throws InterruptedException {
-        while (true) {
-            if (!refused.isEmpty()) return Outdated.REFUSED;
-            boolean waits = false;
-            for (Sent sent : sends) {
-                if (!(sent.last.send instanceof Unawaited)) continue;
-                if (sent.last.on.end() != null) continue; // is sent again with the handle of that time
-                waits |= isOutdated.test(sent.destination, sent.handle);
+        lock.lock();
+        try {
+            while (true) {
+                if (!refused.isEmpty()) return Outdated.REFUSED;
+                boolean waits = false;
+                for (Sent sent : sends) {
+                    if (!(sent.last.send instanceof Unawaited)) continue;
+                    if (sent.last.on.end() != null) continue; // is sent again with the handle of that time
+                    waits |= isOutdated.test(sent.destination, sent.handle);
+                }
+                if (!waits) return Outdated.NONE;
+                long left = deadlineNanos - clock.nanoTime();
+                if (left <= 0) return Outdated.UNANSWERED;
+                changed.awaitNanos(left);
             }
-            if (!waits) return Outdated.NONE;
-            long left = deadlineNanos - clock.nanoTime();
-            if (left <= 0) return Outdated.UNANSWERED;
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -218,33 +261,51 @@ final class Unanswered implements PendingSend.Sink {
     void giveUp(Sent sent, Transport instead, JMSException why) {
         Attempt last = attempt(sent, instead);
         last.send.giveUp(why);
-        synchronized (this) {
+        lock.lock();
+        try {
             sent.last = last;
             refused.remove(sent);
             hasRefused = !refused.isEmpty();
             if (!sends.remove(sent)) return; // completed already, because the connection has ended
-            notifyAll();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
         }
         if (last.send instanceof Unawaited) tell(List.of(last.send));
     }
 
-    synchronized Attempt last(Sent sent) {
-        return sent.last;
+    Attempt last(Sent sent) {
+        lock.lock();
+        try {
+            return sent.last;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Forgets a send that is answered or given up. */
-    synchronized void remove(Sent sent) {
-        sends.remove(sent);
-        refused.remove(sent);
-        hasRefused = !refused.isEmpty();
-        notifyAll();
+    void remove(Sent sent) {
+        lock.lock();
+        try {
+            sends.remove(sent);
+            refused.remove(sent);
+            hasRefused = !refused.isEmpty();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns what must be sent again, in order. */
-    synchronized List<Sent> lost() {
-        List<Sent> lost = new ArrayList<>();
-        for (Sent sent : sends) if (isLost(sent.last)) lost.add(sent);
-        return lost;
+    List<Sent> lost() {
+        lock.lock();
+        try {
+            List<Sent> lost = new ArrayList<>();
+            for (Sent sent : sends) if (isLost(sent.last)) lost.add(sent);
+            return lost;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** An attempt that no thread waits for is never marked complete; its send is removed when it is answered. */
@@ -256,7 +317,8 @@ final class Unanswered implements PendingSend.Sink {
     public void completed(List<PendingSend> answered) {
         List<PendingSend> ended = new ArrayList<>(answered.size());
         boolean repeats = false;
-        synchronized (this) {
+        lock.lock();
+        try {
             for (PendingSend send : answered) {
                 Unawaited unawaited = (Unawaited) send;
                 boolean lost = send.failure() != null && send.failure() == unawaited.on.end();
@@ -268,7 +330,9 @@ final class Unanswered implements PendingSend.Sink {
                 if (sends.remove(unawaited.sent)) ended.add(send);
             }
             hasRefused = !refused.isEmpty();
-            notifyAll();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
         }
         tell(ended);
         if (repeats) completions.doSoon(repeat);
@@ -277,16 +341,19 @@ final class Unanswered implements PendingSend.Sink {
     /** Sends nothing again any more, because the connection has ended. */
     void over() {
         List<PendingSend> ended = new ArrayList<>();
-        synchronized (this) {
+        lock.lock();
+        try {
             over = true;
             refused.clear();
             hasRefused = false;
-            notifyAll();
+            changed.signalAll();
             for (Sent sent : List.copyOf(sends)) {
                 if (!(sent.last.send instanceof Unawaited) || sent.last.send.failure() == null) continue;
                 sends.remove(sent);
                 ended.add(sent.last.send);
             }
+        } finally {
+            lock.unlock();
         }
         tell(ended);
     }

@@ -4,6 +4,7 @@ import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Closing;
@@ -44,7 +45,7 @@ final class ConnectionLife {
     private final ConnectionCore core;
     private final Set<SessionCore> sessions = ConcurrentHashMap.newKeySet();
     private final Closing closing;
-    private final Object lifecycle = new Object();
+    private final ReentrantLock lifecycle = new ReentrantLock();
     private volatile Consumer<Runnable> transportEnd = Runnable::run;
     private volatile boolean started;
     private volatile KeepAlive keepAlive;
@@ -148,12 +149,15 @@ final class ConnectionLife {
 
     /** Moves everything to a new transport, or throws; then the next transport is tried. */
     private void restore(Transport to) throws JMSException {
-        synchronized (lifecycle) {
+        lifecycle.lock();
+        try {
             for (SessionCore session : sessions) session.detach();
             core.destinations().restore(to);
             core.halfListeners().restore(to);
             for (SessionCore session : sessions) session.restore(to);
             link.replace(to);
+        } finally {
+            lifecycle.unlock();
         }
         LOG.info("The connection is restored, with the broker at {}", to.peer());
     }
@@ -179,7 +183,8 @@ final class ConnectionLife {
         core.checkUsable();
         SessionCore session = new SessionCore(core, new SessionParts(core, link.usable(), mode, forBranches));
         session.onClose(() -> sessions.remove(session));
-        synchronized (lifecycle) {
+        lifecycle.lock();
+        try {
             sessions.add(session); // first: a close that begins now finds it, or has begun before the next line
             if (closing.hasBegun()) {
                 session.close(core.closeTime());
@@ -187,14 +192,19 @@ final class ConnectionLife {
             }
             if (session.transport() != link.transport()) session.restore(link.transport());
             if (started) session.start();
+        } finally {
+            lifecycle.unlock();
         }
         return session;
     }
 
     void start() throws JMSException {
-        synchronized (lifecycle) {
+        lifecycle.lock();
+        try {
             started = true;
             for (SessionCore session : sessions) session.start();
+        } finally {
+            lifecycle.unlock();
         }
     }
 
@@ -205,9 +215,12 @@ final class ConnectionLife {
                         "a message listener cannot stop its connection, because stop() waits for the listener");
             }
         }
-        synchronized (lifecycle) {
+        lifecycle.lock();
+        try {
             started = false;
             for (SessionCore session : sessions) session.parts().inbox().setRunning(false);
+        } finally {
+            lifecycle.unlock();
         }
         for (SessionCore session : sessions) session.awaitListener();
     }

@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.session;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
 import java.util.ArrayDeque;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.net.Threads;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ final class ExceptionReports {
 
     private final ApplicationFailures failures = new ApplicationFailures(LOG);
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile ExceptionListener listener;
     private boolean running;
 
@@ -30,31 +32,39 @@ final class ExceptionReports {
     }
 
     /** Tells the listener of a failure, and returns at once. @param threadName names the thread if one is needed */
-    synchronized void tell(JMSException why, String threadName) {
-        ExceptionListener told = listener;
-        if (told == null) {
-            LOG.warn("LMQ606 The connection has no ExceptionListener to tell: {}", why.getMessage());
-            return;
+    void tell(JMSException why, String threadName) {
+        lock.lock();
+        try {
+            ExceptionListener told = listener;
+            if (told == null) {
+                LOG.warn("LMQ606 The connection has no ExceptionListener to tell: {}", why.getMessage());
+                return;
+            }
+            if (waiting.size() >= MAX_WAITING) {
+                LOG.warn("LMQ607 The ExceptionListener is too slow and is not told: {}", why.getMessage());
+                return;
+            }
+            waiting.add(() -> call(told, why));
+            if (running) return;
+            ClassLoader loader = told.getClass().getClassLoader(); // not that of the thread that noticed the failure
+            Thread thread = Threads.forApplication(this::run, threadName, loader);
+            thread.start(); // may fail; the next report tries again
+            running = true;
+        } finally {
+            lock.unlock();
         }
-        if (waiting.size() >= MAX_WAITING) {
-            LOG.warn("LMQ607 The ExceptionListener is too slow and is not told: {}", why.getMessage());
-            return;
-        }
-        waiting.add(() -> call(told, why));
-        if (running) return;
-        ClassLoader loader = told.getClass().getClassLoader(); // not that of the thread that noticed the failure
-        Thread thread = Threads.forApplication(this::run, threadName, loader);
-        thread.start(); // may fail; the next report tries again
-        running = true;
     }
 
     /** Does work after the listener has been told everything: at once, or later in the listener's thread. */
     void afterwards(Runnable work) {
-        synchronized (this) {
+        lock.lock();
+        try {
             if (running) {
                 waiting.add(work);
                 return;
             }
+        } finally {
+            lock.unlock();
         }
         work.run();
     }
@@ -63,10 +73,15 @@ final class ExceptionReports {
         for (Runnable next = next(); next != null; next = next()) next.run();
     }
 
-    private synchronized Runnable next() {
-        Runnable next = waiting.poll();
-        running = next != null;
-        return next;
+    private Runnable next() {
+        lock.lock();
+        try {
+            Runnable next = waiting.poll();
+            running = next != null;
+            return next;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void call(ExceptionListener listener, JMSException why) {

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.session;
 
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -24,6 +25,7 @@ final class ListenerDispatcher {
     private final ListenerFeed feed;
     private final String name;
     private final BackOff pauses = new BackOff(100, 5_000, 2);
+    private final ReentrantLock lock = new ReentrantLock();
     private Thread thread;
 
     ListenerDispatcher(SessionCore session, ListenerFeed feed, String name) {
@@ -32,12 +34,17 @@ final class ListenerDispatcher {
         this.name = name;
     }
 
-    synchronized void ensureStarted() {
-        if (thread != null) return;
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        Thread made = Threads.forApplication(() -> run(true), name, loader);
-        made.start(); // may fail; the next listener tries again
-        thread = made;
+    void ensureStarted() {
+        lock.lock();
+        try {
+            if (thread != null) return;
+            ClassLoader loader = Thread.currentThread().getContextClassLoader();
+            Thread made = Threads.forApplication(() -> run(true), name, loader);
+            made.start(); // may fail; the next listener tries again
+            thread = made;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -45,21 +52,26 @@ final class ListenerDispatcher {
      *
      * @throws JMSException when a listener has not returned in time
      */
-    synchronized void rest(int timeoutMillis) throws JMSException {
-        if (thread == null) return;
-        feed.setDismissed(true);
+    void rest(int timeoutMillis) throws JMSException {
+        lock.lock();
         try {
-            thread.join(timeoutMillis);
-            if (thread.isAlive()) {
-                throw JmsErrors.failed(
-                        ClientError.TIMEOUT, "a message listener has not returned within " + timeoutMillis + " ms");
+            if (thread == null) return;
+            feed.setDismissed(true);
+            try {
+                thread.join(timeoutMillis);
+                if (thread.isAlive()) {
+                    throw JmsErrors.failed(
+                            ClientError.TIMEOUT, "a message listener has not returned within " + timeoutMillis + " ms");
+                }
+                thread = null;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw JmsErrors.failed(ClientError.INTERRUPTED, "the thread was interrupted while it waited", e);
+            } finally {
+                feed.setDismissed(false);
             }
-            thread = null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw JmsErrors.failed(ClientError.INTERRUPTED, "the thread was interrupted while it waited", e);
         } finally {
-            feed.setDismissed(false);
+            lock.unlock();
         }
     }
 

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Transport;
@@ -31,6 +32,7 @@ final class Association {
     private final Clock clock;
     private final int answerMillis;
     private final long deadlineNanos;
+    private final ReentrantLock lock = new ReentrantLock();
     private PendingRequest start;
     private PendingRequest end;
     private JMSException lost;
@@ -71,8 +73,13 @@ final class Association {
     }
 
     /** Whether the branch's time is over, and the broker cannot know. */
-    synchronized boolean isOverdueHere() {
-        return start == null && terms.timeoutMillis > 0 && leftMillis() <= 0;
+    boolean isOverdueHere() {
+        lock.lock();
+        try {
+            return start == null && terms.timeoutMillis > 0 && leftMillis() <= 0;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private long leftMillis() {
@@ -80,17 +87,28 @@ final class Association {
     }
 
     /** Tells the broker of the start, unless it was told. The request leaves with the next one. */
-    synchronized void tellStart() throws JMSException {
-        if (start != null) return;
-        int timeoutMillis = terms.timeoutMillis == 0 ? 0 : (int) Math.max(1, leftMillis());
-        int flags = terms.joins ? XaFrames.JOIN : 0;
-        start = on.ask((id, out) -> XaFrames.encodeStart(id, terms.branch, flags, terms.stagingId, timeoutMillis, out));
+    void tellStart() throws JMSException {
+        lock.lock();
+        try {
+            if (start != null) return;
+            int timeoutMillis = terms.timeoutMillis == 0 ? 0 : (int) Math.max(1, leftMillis());
+            int flags = terms.joins ? XaFrames.JOIN : 0;
+            start = on.ask(
+                    (id, out) -> XaFrames.encodeStart(id, terms.branch, flags, terms.stagingId, timeoutMillis, out));
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Tells the broker of the end. The request leaves with the next one. */
-    synchronized void tellEnd(BiConsumer<Integer, ByteWriter> frames) throws JMSException {
-        tellStart();
-        end = on.ask(frames);
+    void tellEnd(BiConsumer<Integer, ByteWriter> frames) throws JMSException {
+        lock.lock();
+        try {
+            tellStart();
+            end = on.ask(frames);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Whether the broker rolls the branch back, because the connection is lost. */
@@ -99,8 +117,13 @@ final class Association {
     }
 
     /** Whether the broker was told of the end. */
-    synchronized boolean hasEnded() {
-        return end != null;
+    boolean hasEnded() {
+        lock.lock();
+        try {
+            return end != null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -108,21 +131,31 @@ final class Association {
      *
      * @return the first refusal; null for none
      */
-    synchronized Frames.Reply confirm() throws JMSException {
-        tellStart();
-        if (!(end == null ? start : end).isAnswered()) on.outbound().flush();
-        Frames.Reply last = end == null ? null : await(end); // first: the answer to the start is here then, too
-        Frames.Reply first = await(start);
-        if (!XaErrors.isOk(first)) {
-            isRefused = true;
-            return first;
+    Frames.Reply confirm() throws JMSException {
+        lock.lock();
+        try {
+            tellStart();
+            if (!(end == null ? start : end).isAnswered()) on.outbound().flush();
+            Frames.Reply last = end == null ? null : await(end); // first: the answer to the start is here then, too
+            Frames.Reply first = await(start);
+            if (!XaErrors.isOk(first)) {
+                isRefused = true;
+                return first;
+            }
+            return last == null || XaErrors.isOk(last) ? null : last;
+        } finally {
+            lock.unlock();
         }
-        return last == null || XaErrors.isOk(last) ? null : last;
     }
 
     /** Whether the broker has refused the start, so that a branch of this id is another's. Known after {@link #confirm}. */
-    synchronized boolean isRefused() {
-        return isRefused;
+    boolean isRefused() {
+        lock.lock();
+        try {
+            return isRefused;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Frames.Reply await(PendingRequest request) throws JMSException {

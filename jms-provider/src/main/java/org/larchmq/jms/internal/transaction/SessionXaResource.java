@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -34,6 +35,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
     private final Clock clock;
     private final Map<BranchId, Association> suspended = new HashMap<>();
     private final Set<BranchId> joinedAndEnded = new HashSet<>();
+    private final ReentrantLock lock = new ReentrantLock();
     private Association current;
     private boolean handedOver;
     private BranchId last;
@@ -55,29 +57,35 @@ public final class SessionXaResource implements XAResource, StoreUser {
     // Work.
 
     @Override
-    public synchronized void start(Xid xid, int flags) throws XAException {
-        BranchId branch = BranchRequests.idOf(xid);
-        if (current != null) {
-            throw XaErrors.of(XAException.XAER_PROTO, "the session works for branch " + current.branch() + " already");
+    public void start(Xid xid, int flags) throws XAException {
+        lock.lock();
+        try {
+            BranchId branch = BranchRequests.idOf(xid);
+            if (current != null) {
+                throw XaErrors.of(
+                        XAException.XAER_PROTO, "the session works for branch " + current.branch() + " already");
+            }
+            if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
+            if (flags == TMRESUME) attempt(unanswered::settle); // or it would take what is received next for its own
+            Association next = switch (flags) {
+                case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
+                case TMRESUME -> suspended.remove(branch);
+                default -> throw XaErrors.of(XAException.XAER_INVAL, "start() does not take the flags " + flags);
+            };
+            if (next == null) throw unknown(branch);
+            attempt(() -> session.exclusively(() -> {
+                work.begin(next);
+                return null;
+            }));
+            if (flags == TMJOIN) branches.joinBegins();
+            current = next;
+            last = branch;
+            joinedAndEnded.removeIf(ended -> ended.equals(branch) || !associations.contains(store.place(ended)));
+            workingThread = Thread.currentThread().getId();
+            handedOver = false;
+        } finally {
+            lock.unlock();
         }
-        if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
-        if (flags == TMRESUME) attempt(unanswered::settle); // or it would take what is received next for its own
-        Association next = switch (flags) {
-            case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
-            case TMRESUME -> suspended.remove(branch);
-            default -> throw XaErrors.of(XAException.XAER_INVAL, "start() does not take the flags " + flags);
-        };
-        if (next == null) throw unknown(branch);
-        attempt(() -> session.exclusively(() -> {
-            work.begin(next);
-            return null;
-        }));
-        if (flags == TMJOIN) branches.joinBegins();
-        current = next;
-        last = branch;
-        joinedAndEnded.removeIf(ended -> ended.equals(branch) || !associations.contains(store.place(ended)));
-        workingThread = Thread.currentThread().getId();
-        handedOver = false;
     }
 
     /** Asks the broker at once only when it is likely to refuse. */
@@ -133,24 +141,29 @@ public final class SessionXaResource implements XAResource, StoreUser {
     }
 
     @Override
-    public synchronized void end(Xid xid, int flags) throws XAException {
-        BranchId branch = BranchRequests.idOf(xid);
-        boolean isCurrent = isCurrent(branch);
-        // Narayana ends every resource that has joined when it ends the first one, also those that their pool has
-        // delisted
-        if (flags != TMSUSPEND && joinedAndEnded.contains(branch)) return;
-        checkEnd(branch, isCurrent, flags);
-        Association ending = isCurrent ? current : suspended.remove(branch);
-        if (isCurrent) current = null;
-        if (flags == TMSUSPEND) suspended.put(branch, ending);
-        if (flags == TMFAIL) abandonUnlessWorking(branch);
+    public void end(Xid xid, int flags) throws XAException {
+        lock.lock();
         try {
-            tellEnd(ending, isCurrent, flags);
-        } finally {
-            if (ending.joins() && flags != TMSUSPEND) {
-                joinedAndEnded.add(branch);
-                branches.joinEnds();
+            BranchId branch = BranchRequests.idOf(xid);
+            boolean isCurrent = isCurrent(branch);
+            // Narayana ends every resource that has joined when it ends the first one, also those that their pool has
+            // delisted
+            if (flags != TMSUSPEND && joinedAndEnded.contains(branch)) return;
+            checkEnd(branch, isCurrent, flags);
+            Association ending = isCurrent ? current : suspended.remove(branch);
+            if (isCurrent) current = null;
+            if (flags == TMSUSPEND) suspended.put(branch, ending);
+            if (flags == TMFAIL) abandonUnlessWorking(branch);
+            try {
+                tellEnd(ending, isCurrent, flags);
+            } finally {
+                if (ending.joins() && flags != TMSUSPEND) {
+                    joinedAndEnded.add(branch);
+                    branches.joinEnds();
+                }
             }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -195,14 +208,19 @@ public final class SessionXaResource implements XAResource, StoreUser {
      * Hands the session's work over to its branch, because the session is being closed, or reset for its next user. The
      * end of the work may still be told.
      */
-    public synchronized void sessionEnds() throws JMSException {
-        last = null; // a later rollback of that branch must not refuse the next user's work
-        timeoutSeconds = 0;
-        unanswered.settle();
-        if (current == null || handedOver) return;
-        handedOver = true;
-        unanswered.end(current, true, XaFrames.SUSPEND);
-        unanswered.settle();
+    public void sessionEnds() throws JMSException {
+        lock.lock();
+        try {
+            last = null; // a later rollback of that branch must not refuse the next user's work
+            timeoutSeconds = 0;
+            unanswered.settle();
+            if (current == null || handedOver) return;
+            handedOver = true;
+            unanswered.end(current, true, XaFrames.SUSPEND);
+            unanswered.settle();
+        } finally {
+            lock.unlock();
+        }
     }
 
     // Ends.
@@ -270,11 +288,16 @@ public final class SessionXaResource implements XAResource, StoreUser {
     }
 
     /** Ends suspended work. A transaction manager does not end the work again when its suspension has failed. */
-    private synchronized void endIfSuspended(Xid xid, BranchId branch) {
+    private void endIfSuspended(Xid xid, BranchId branch) {
+        lock.lock();
         try {
-            if (suspended.containsKey(branch)) end(xid, TMFAIL);
-        } catch (XAException e) {
-            // the work has ended all the same, and the rollback reports what has become of the branch
+            try {
+                if (suspended.containsKey(branch)) end(xid, TMFAIL);
+            } catch (XAException e) {
+                // the work has ended all the same, and the rollback reports what has become of the branch
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -290,8 +313,11 @@ public final class SessionXaResource implements XAResource, StoreUser {
             forgetUnprepared(branch);
             return; // the broker has rolled it back with the connection, or never begun it
         }
-        synchronized (this) {
+        lock.lock();
+        try {
             abandonUnlessWorking(branch);
+        } finally {
+            lock.unlock();
         }
         Request request = BranchRequests.of(FrameType.XA_ROLLBACK, branch);
         Frames.Reply reply = rollBack(request);
@@ -305,7 +331,8 @@ public final class SessionXaResource implements XAResource, StoreUser {
      * Rolls a branch back. A session that is free gets its messages again in order, before those that are here already.
      */
     private Frames.Reply rollBack(Request request) throws XAException {
-        synchronized (this) { // no branch may start meanwhile: its messages would go back, too
+        lock.lock();
+        try { // no branch may start meanwhile: its messages would go back, too
             if (current == null && !session.isClosed() && store.transport().end() == null) {
                 Frames.Reply[] reply = new Frames.Reply[1];
                 return attempt(() -> {
@@ -313,6 +340,8 @@ public final class SessionXaResource implements XAResource, StoreUser {
                     return reply[0];
                 });
             }
+        } finally {
+            lock.unlock();
         }
         return store.ask(request);
     }
@@ -323,9 +352,14 @@ public final class SessionXaResource implements XAResource, StoreUser {
         BranchRequests.expectOk(store.askAll(BranchRequests.of(FrameType.XA_FORGET, branch)));
     }
 
-    private synchronized void checkNotAssociated(BranchId branch) throws XAException {
-        if (isCurrent(branch) || suspended.containsKey(branch)) {
-            throw XaErrors.of(XAException.XAER_PROTO, "the work for branch " + branch + " has not ended");
+    private void checkNotAssociated(BranchId branch) throws XAException {
+        lock.lock();
+        try {
+            if (isCurrent(branch) || suspended.containsKey(branch)) {
+                throw XaErrors.of(XAException.XAER_PROTO, "the work for branch " + branch + " has not ended");
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -357,18 +391,28 @@ public final class SessionXaResource implements XAResource, StoreUser {
     }
 
     @Override
-    public synchronized int getTransactionTimeout() {
-        return timeoutSeconds;
+    public int getTransactionTimeout() {
+        lock.lock();
+        try {
+            return timeoutSeconds;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
      * Sets the time after which a branch is rolled back that is not prepared, for branches begun later; 0 for none.
      */
     @Override
-    public synchronized boolean setTransactionTimeout(int seconds) throws XAException {
-        if (seconds < 0) throw XaErrors.of(XAException.XAER_INVAL, "a timeout must not be negative, is " + seconds);
-        timeoutSeconds = seconds;
-        return true;
+    public boolean setTransactionTimeout(int seconds) throws XAException {
+        lock.lock();
+        try {
+            if (seconds < 0) throw XaErrors.of(XAException.XAER_INVAL, "a timeout must not be negative, is " + seconds);
+            timeoutSeconds = seconds;
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static XAException unknown(BranchId branch) {

@@ -1,6 +1,7 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.larchmq.message.BranchId;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -13,6 +14,7 @@ final class UnansweredWork {
     private final BranchWork work;
     private final XaBranches branches;
     private final BranchStore store;
+    private final ReentrantLock lock = new ReentrantLock();
     private Association association;
     private BranchWork.HandedOver handedOver;
 
@@ -28,16 +30,26 @@ final class UnansweredWork {
      *
      * @param hasWork whether the session has done something for it that is not handed over yet
      */
-    synchronized void end(Association ending, boolean hasWork, int how) throws JMSException {
+    void end(Association ending, boolean hasWork, int how) throws JMSException {
+        lock.lock();
+        try {
 
-        if (hasWork) handedOver = session.exclusively(() -> work.handOver(how));
-        else ending.tellEnd(BranchRequests.end(ending.branch(), how)::encode);
-        association = ending;
+            if (hasWork) handedOver = session.exclusively(() -> work.handOver(how));
+            else ending.tellEnd(BranchRequests.end(ending.branch(), how)::encode);
+            association = ending;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The association whose answer is missing, if it is with this branch; otherwise null. */
-    synchronized Association with(BranchId branch) {
-        return association != null && association.branch().equals(branch) ? association : null;
+    Association with(BranchId branch) {
+        lock.lock();
+        try {
+            return association != null && association.branch().equals(branch) ? association : null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -46,20 +58,25 @@ final class UnansweredWork {
      * @return why the branch cannot be committed; null if it can
      * @throws JMSException when the connection is lost
      */
-    synchronized Frames.Reply settle() throws JMSException {
-        if (association == null) return null;
-        Association done = association;
-        association = null;
+    Frames.Reply settle() throws JMSException {
+        lock.lock();
         try {
-            Frames.Reply refusal = done.confirm();
-            if (done.joins() && !done.isRefused()) store.associations().answered(done);
-            if (handedOver != null) refusal = work.answered(handedOver, refusal);
-            if (done.isRefused()) notBegun(done, refusal);
-            // while the session works, what it holds belongs to another branch than the refused one
-            if (refusal != null && !work.isWorking()) giveBackQuietly();
-            return refusal;
+            if (association == null) return null;
+            Association done = association;
+            association = null;
+            try {
+                Frames.Reply refusal = done.confirm();
+                if (done.joins() && !done.isRefused()) store.associations().answered(done);
+                if (handedOver != null) refusal = work.answered(handedOver, refusal);
+                if (done.isRefused()) notBegun(done, refusal);
+                // while the session works, what it holds belongs to another branch than the refused one
+                if (refusal != null && !work.isWorking()) giveBackQuietly();
+                return refusal;
+            } finally {
+                handedOver = null;
+            }
         } finally {
-            handedOver = null;
+            lock.unlock();
         }
     }
 
