@@ -11,9 +11,11 @@ import jakarta.jms.TopicConnectionFactory;
 import java.io.InvalidObjectException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.util.Objects;
 import javax.naming.Reference;
 import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
+import javax.net.ssl.SSLSocketFactory;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
@@ -415,12 +417,41 @@ public class LarchConnectionFactory
         set(Option.TRUSTED_PACKAGES, packages);
     }
 
+    public boolean isFailover() {
+        return uri.failover();
+    }
+
+    /** Makes connections reconnect after a failure, as a {@code failover:} URI does. */
+    public synchronized void enableFailover() {
+        uri = new LarchUri(uri.brokers(), true, uri.options());
+    }
+
+    /**
+     * Enables TLS with sockets from the given factory, which replaces the options {@code trust}, {@code certificate} and
+     * {@code key}. Host names are still verified. The connection factory can then no longer be serialized or bound in JNDI.
+     */
+    public synchronized void enableTls(SSLSocketFactory sockets) {
+        Objects.requireNonNull(sockets, "sockets");
+        uri = uri.withOptions(options().with(Option.TLS, "true").withSslSocketFactory(sockets));
+    }
+
     // Stored in a directory.
+
+    /** A copy without the socket factory would silently trust other certificates. */
+    LarchUri storableUri() {
+        LarchUri current = uri;
+        if (current.options().hasSslSocketFactory()) {
+            throw new IllegalStateException(
+                    "A connection factory with an SSLSocketFactory cannot be serialized or bound"
+                            + " in JNDI. Use the options trust, certificate and key instead.");
+        }
+        return current;
+    }
 
     /** The URI is one address, each password another, so that tools which show references can hide it. */
     @Override
     public Reference getReference() {
-        LarchUri now = uri;
+        LarchUri now = storableUri();
         Reference reference = new Reference(getClass().getName(), LarchObjectFactory.class.getName(), null);
         reference.add(new StringRefAddr(LarchObjectFactory.URI, now.text(false)));
         now.options().secrets().forEach((key, secret) -> reference.add(new StringRefAddr(key, secret)));
@@ -428,7 +459,7 @@ public class LarchConnectionFactory
     }
 
     private Object writeReplace() {
-        return new AsText(uri.text(true));
+        return new AsText(storableUri().text(true));
     }
 
     private void readObject(ObjectInputStream in) throws InvalidObjectException {

@@ -134,7 +134,7 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
     }
 
     private Object writeReplace() {
-        return new AsText(uri().text(true));
+        return new AsText(storableUri().text(true));
     }
 
     private void readObject(ObjectInputStream in) throws InvalidObjectException {

@@ -11,9 +11,9 @@ import org.larchmq.jms.internal.net.TransportEvents;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.options.Option;
+import org.larchmq.jms.internal.options.TlsSource;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.scram.SaltedPasswords;
-import org.larchmq.tls.CurrentTls;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.ClientSecret;
 import org.larchmq.wire.Frames;
@@ -28,7 +28,7 @@ public final class Dialer {
     private static final String PRODUCT = "LarchMQ JMS " + Version.TEXT + "\r\n\r\n";
 
     private final ClientOptions options;
-    private final CurrentTls tls; // null without
+    private final TlsSource tls; // null without
     private final SaltedPasswords salted;
     private final Clock clock;
     private final long connectionId;
@@ -37,7 +37,7 @@ public final class Dialer {
     /** @param isRestored whether the dialer's transports are one connection, of which each is restored by the next */
     public Dialer(LarchUri uri, boolean isRestored, SaltedPasswords salted, Clock clock) {
         this.options = uri.options();
-        tls = options.tls() ? new CurrentTls(options.tlsFiles()) : null;
+        tls = options.tls() ? options.newTlsSource() : null;
         this.salted = salted;
         this.clock = clock;
         connectionId = isRestored ? ThreadLocalRandom.current().nextLong() | 1 : 0;

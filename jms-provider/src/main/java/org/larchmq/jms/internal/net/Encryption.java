@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.larchmq.tls.CurrentTls;
+import org.larchmq.jms.internal.options.TlsSource;
 import org.larchmq.tls.TlsException;
 import org.larchmq.wire.Protocol;
 
@@ -26,10 +26,10 @@ final class Encryption {
     private static final Pattern NOTHING_IN_COMMON =
             Pattern.compile("protocol[_ ]version|handshake_failure|insufficient_security|No appropriate protocol");
 
-    private final CurrentTls tls;
+    private final TlsSource tls;
     private final String host;
 
-    Encryption(CurrentTls tls, String host) {
+    Encryption(TlsSource tls, String host) {
         this.tls = tls;
         this.host = host.startsWith("[") ? host.substring(1, host.length() - 1) : host; // an IPv6 address
     }
@@ -56,8 +56,7 @@ final class Encryption {
 
     /** Completes the handshake on a connected socket. To end the connection at once, that socket is closed. */
     Socket encrypt(Socket socket) throws IOException {
-        SSLSocket encrypted =
-                (SSLSocket) tls.read().context().getSocketFactory().createSocket(socket, host, socket.getPort(), true);
+        SSLSocket encrypted = (SSLSocket) tls.socketFactory().createSocket(socket, host, socket.getPort(), true);
         SSLParameters parameters = encrypted.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS"); // verifies the name, RFC 2818
         encrypted.setSSLParameters(parameters);

@@ -11,11 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.options.TlsSource;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.scram.SaltedPasswords;
-import org.larchmq.tls.CurrentTls;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.PingFrames;
@@ -83,7 +83,7 @@ public final class Transport {
      * @param requiresScram whether the password must never be sent to it
      * @param salted what the connection factory remembers of earlier logins
      */
-    public record Broker(String host, int port, CurrentTls tls, boolean requiresScram, SaltedPasswords salted) {
+    public record Broker(String host, int port, TlsSource tls, boolean requiresScram, SaltedPasswords salted) {
         @Override
         public String toString() {
             return host + ":" + port;

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import org.larchmq.message.Compression;
+import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
 
@@ -19,19 +21,22 @@ public final class ClientOptions {
     private static final Map<Option, Object> DEFAULT_VALUES = defaultValues();
 
     /** Options that all have their defaults. */
-    public static final ClientOptions DEFAULTS = new ClientOptions(new EnumMap<>(Option.class));
+    public static final ClientOptions DEFAULTS = new ClientOptions(new EnumMap<>(Option.class), null);
 
     private final EnumMap<Option, Object> set;
+    /** The application's TLS configuration, which has no text form; null to use the files. */
+    private final SSLSocketFactory sslSocketFactory;
 
-    private ClientOptions(EnumMap<Option, Object> set) {
+    private ClientOptions(EnumMap<Option, Object> set, SSLSocketFactory sslSocketFactory) {
         this.set = set;
+        this.sslSocketFactory = sslSocketFactory;
     }
 
     /** @throws IllegalArgumentException naming the option, its value and the allowed ones */
     public ClientOptions with(Option option, String text) {
         EnumMap<Option, Object> changed = new EnumMap<>(set);
         changed.put(option, option.parse(text));
-        return new ClientOptions(changed);
+        return new ClientOptions(changed, sslSocketFactory);
     }
 
     /** @throws IllegalArgumentException also for an unknown option, naming the most similar one */
@@ -55,7 +60,7 @@ public final class ClientOptions {
                         "option '" + option.key() + "' has two values; options count for all brokers");
             }
         });
-        return new ClientOptions(all);
+        return new ClientOptions(all, sslSocketFactory);
     }
 
     /** Whether the option was set, even if to its default. */
@@ -90,6 +95,21 @@ public final class ClientOptions {
 
     public boolean tls() {
         return (Boolean) value(Option.TLS);
+    }
+
+    /** @param factory null to use the files again */
+    public ClientOptions withSslSocketFactory(SSLSocketFactory factory) {
+        return new ClientOptions(set, factory);
+    }
+
+    public boolean hasSslSocketFactory() {
+        return sslSocketFactory != null;
+    }
+
+    public TlsSource newTlsSource() {
+        if (sslSocketFactory != null) return () -> sslSocketFactory;
+        CurrentTls files = new CurrentTls(tlsFiles());
+        return () -> files.read().context().getSocketFactory();
     }
 
     /** What the client has for TLS; the files are read when a connection is made. */
