@@ -12,8 +12,6 @@ import org.larchmq.message.ProtocolException;
 
 /** A client's consumer: its credit, and what it holds. Shard thread only. */
 public final class Consumer implements Taker {
-    /** What a consumer may leave behind the first message that it holds, in sizes of what it may hold. */
-    private static final int SPANS = 8;
 
     private final int id;
     private final SessionOutput link;
@@ -306,7 +304,6 @@ public final class Consumer implements Taker {
                 && creditMessages > 0
                 && creditBytes > 0
                 && held.size() < maxHeld
-                && held.span() < SPANS * (long) maxHeld
                 && link.isWritable()
                 && (feed == null || !feed.handOver().halt().isOn());
     }

@@ -26,7 +26,9 @@ public final class Followers {
     public void addKeysOf(long fromSequence, int count) {
         HeldMessages held = consumer.held();
         long end = Math.min(fromSequence + count, held.nextSequence());
-        for (long sequence = Math.max(fromSequence, held.firstSequence()); sequence < end; sequence++) {
+        for (long sequence = Math.max(fromSequence, held.firstSequence());
+                sequence < end;
+                sequence = held.after(sequence)) {
             int hash = held.keyHash(sequence);
             if (hash == 0 || !held.isHeld(sequence)) continue;
             if (keys == hashes.length) hashes = Arrays.copyOf(hashes, Math.max(4, 2 * keys));
@@ -41,7 +43,9 @@ public final class Followers {
         Arrays.sort(hashes, 0, keys);
         HeldMessages held = consumer.held();
         long end = held.nextSequence();
-        for (long sequence = Math.max(firstFailed, held.firstSequence()); sequence < end; sequence++) {
+        for (long sequence = Math.max(firstFailed, held.firstSequence());
+                sequence < end;
+                sequence = held.after(sequence)) {
             if (has(held.keyHash(sequence))) redeliveries.giveBack(consumer, sequence, 1, false);
         }
     }

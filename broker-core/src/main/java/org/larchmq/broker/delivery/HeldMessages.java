@@ -1,8 +1,11 @@
 package org.larchmq.broker.delivery;
 
+import java.util.TreeMap;
+
 /**
  * What a consumer holds, by delivery sequence 1, 2, 3 …: a growing ring of primitive arrays, since there is one entry per
- * message delivered. Shard thread only.
+ * message delivered. Messages that stay unsettled while many later ones pass move to a map, so memory follows the number
+ * of held messages and one stuck message never stops a consumer. Shard thread only.
  */
 final class HeldMessages {
     private static final long GONE = -1;
@@ -14,9 +17,14 @@ final class HeldMessages {
     private long[] queueOffset = new long[SMALLEST];
     private byte[] where = new byte[SMALLEST];
     private int[] keyHash = new int[SMALLEST];
+    /** Held messages with sequences below {@link #first}, where the ring begins. */
+    private final TreeMap<Long, Straggler> stragglers = new TreeMap<>();
+
     private long first = 1;
     private long next = 1;
     private int held;
+
+    private record Straggler(long queueOffset, byte where, int keyHash) {}
 
     /** Sequence that the next delivery gets. */
     long nextSequence() {
@@ -25,7 +33,14 @@ final class HeldMessages {
 
     /** Smallest sequence that may still be held. */
     long firstSequence() {
-        return first;
+        return stragglers.isEmpty() ? first : stragglers.firstKey();
+    }
+
+    /** The next sequence that may be held. Loops step with it, because the gaps between held messages are unbounded. */
+    long after(long sequence) {
+        if (sequence >= first - 1) return sequence + 1;
+        Long straggler = stragglers.higherKey(sequence);
+        return straggler == null ? first : straggler;
     }
 
     int size() {
@@ -34,7 +49,7 @@ final class HeldMessages {
 
     /** @param hash of the message's key; 0 for none */
     void add(long offset, int priority, boolean inMemory, int hash) {
-        if (next - first == queueOffset.length) resize(queueOffset.length * 2);
+        if (next - first == queueOffset.length) makeRoom();
         int index = index(next++);
         queueOffset[index] = offset;
         where[index] = (byte) (inMemory ? priority | IN_MEMORY : priority);
@@ -50,29 +65,40 @@ final class HeldMessages {
     }
 
     boolean isHeld(long sequence) {
-        return sequence >= first && sequence < next && queueOffset[index(sequence)] != GONE;
+        if (sequence < first) return stragglers.containsKey(sequence);
+        return sequence < next && queueOffset[index(sequence)] != GONE;
     }
 
     long queueOffset(long sequence) {
-        return queueOffset[index(sequence)];
+        return sequence < first ? stragglers.get(sequence).queueOffset : queueOffset[index(sequence)];
     }
 
     int priority(long sequence) {
-        return where[index(sequence)] & 0xF;
+        return where(sequence) & 0xF;
     }
 
     boolean inMemory(long sequence) {
-        return (where[index(sequence)] & IN_MEMORY) != 0;
+        return (where(sequence) & IN_MEMORY) != 0;
+    }
+
+    private byte where(long sequence) {
+        return sequence < first ? stragglers.get(sequence).where : where[index(sequence)];
     }
 
     /** Hash of the message's key; 0 for none. Means nothing for a sequence that is not held. */
     int keyHash(long sequence) {
-        return keyHash[index(sequence)];
+        if (sequence >= first) return keyHash[index(sequence)];
+        Straggler straggler = stragglers.get(sequence);
+        return straggler == null ? 0 : straggler.keyHash;
     }
 
     void remove(long sequence) {
-        queueOffset[index(sequence)] = GONE;
         held--;
+        if (sequence < first) {
+            stragglers.remove(sequence);
+            return;
+        }
+        queueOffset[index(sequence)] = GONE;
         while (first < next && queueOffset[index(first)] == GONE) first++;
         if (queueOffset.length > KEPT && next - first < queueOffset.length / 8) resize(queueOffset.length / 4);
     }
@@ -82,20 +108,29 @@ final class HeldMessages {
         return queueOffset.length;
     }
 
-    /** Deliveries from the first that is held to the last one: what the ring has room for. */
-    long span() {
-        return next - first;
-    }
-
     /** Lets go of everything. */
     void clear() {
         held = 0;
+        stragglers.clear();
         first = next;
         if (queueOffset.length > KEPT) resize(SMALLEST);
     }
 
     private int index(long sequence) {
         return (int) sequence & (queueOffset.length - 1);
+    }
+
+    /** Grows a full ring, or empties it into the map if it is mostly gaps. */
+    private void makeRoom() {
+        if (queueOffset.length < KEPT || held - stragglers.size() > queueOffset.length / 8) {
+            resize(queueOffset.length * 2);
+            return;
+        }
+        for (; first < next; first++) {
+            int index = index(first);
+            if (queueOffset[index] != GONE)
+                stragglers.put(first, new Straggler(queueOffset[index], where[index], keyHash[index]));
+        }
     }
 
     private void resize(int length) {

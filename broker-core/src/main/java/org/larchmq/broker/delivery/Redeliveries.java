@@ -45,7 +45,7 @@ public final class Redeliveries {
         int given = 0;
         for (long sequence = from; sequence < to; ) {
             if (!held.isHeld(sequence)) {
-                sequence++;
+                sequence = held.after(sequence);
                 continue;
             }
             long end = seen ? endOfFailedRun(consumer, sequence, to) : sequence;
@@ -131,7 +131,7 @@ public final class Redeliveries {
         long from = held.firstSequence();
         long to = held.nextSequence();
         flagAll(consumer, from, to);
-        for (long sequence = from; sequence < to; sequence++) {
+        for (long sequence = from; sequence < to; sequence = held.after(sequence)) {
             if (held.isHeld(sequence)) letGo(consumer, sequence, 0);
         }
     }
@@ -140,7 +140,7 @@ public final class Redeliveries {
         HeldMessages held = consumer.held();
         Subscription subscription = consumer.feed().subscription();
         OffsetRanges[] maybe = new OffsetRanges[Destination.PRIORITIES];
-        for (long sequence = from; sequence < to; sequence++) {
+        for (long sequence = from; sequence < to; sequence = held.after(sequence)) {
             if (!held.isHeld(sequence)) continue;
             int priority = held.priority(sequence);
             long offset = held.queueOffset(sequence);

@@ -44,7 +44,7 @@ public final class Settling {
         long to = Math.min(fromSequence + count, held.nextSequence());
         if (from >= to) return;
         Subscription subscription = consumer.feed().subscription();
-        for (long sequence = from; sequence < to; sequence++) {
+        for (long sequence = from; sequence < to; sequence = held.after(sequence)) {
             if (!held.isHeld(sequence)) continue;
             settle(subscription, held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
         }
@@ -108,8 +108,10 @@ public final class Settling {
     void addLastOfEach(Map<Consumer.Identity, Received> last) {
         for (Release release : releases) {
             HeldMessages held = release.consumer.held();
-            long sequence = release.toSequence - 1;
-            while (sequence >= release.fromSequence && !held.isHeld(sequence)) sequence--;
+            long sequence = -1;
+            for (long each = release.fromSequence; each < release.toSequence; each = held.after(each)) {
+                if (held.isHeld(each)) sequence = each;
+            }
             if (sequence < release.fromSequence) continue;
             Subscription subscription = release.consumer.feed().subscription();
             Received message = new Received(
@@ -127,7 +129,7 @@ public final class Settling {
             boolean tells = areSettled && feed.heldKeys().matter();
             boolean wasFull = !release.consumer.canTake();
             int heldBefore = held.size();
-            for (long sequence = release.fromSequence; sequence < release.toSequence; sequence++) {
+            for (long sequence = release.fromSequence; sequence < release.toSequence; sequence = held.after(sequence)) {
                 if (!held.isHeld(sequence)) continue;
                 if (tells) {
                     feed.heldKeys()

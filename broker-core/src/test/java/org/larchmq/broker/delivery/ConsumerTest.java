@@ -60,19 +60,16 @@ class ConsumerTest {
         assertThat(consumer.mayTake()).isZero();
     }
 
-    /** What is behind one message that is never settled takes memory, although it is settled. */
     @Test
-    void oneUnsettledMessageEndsItsDeliveriesAfterManyOthers() {
+    void oneStuckMessageNeitherStopsDeliveriesNorGrowsMemory() {
         hold(1);
-        int after = 0;
-        while (consumer.canTake()) {
+        for (int i = 0; i < 1_000_000; i++) {
             hold(1);
             consumer.held().remove(consumer.held().nextSequence() - 1);
-            after++;
         }
-        assertThat(after).isBetween(2 * MOST, 20 * MOST);
-        consumer.held().remove(1);
         assertThat(consumer.canTake()).isTrue();
+        assertThat(consumer.held().isHeld(1)).isTrue();
+        assertThat(consumer.held().capacity()).isLessThanOrEqualTo(1024);
     }
 
     @Test

@@ -51,4 +51,23 @@ class HeldMessagesTest {
         assertThat(held.capacity()).isLessThanOrEqualTo(2_048);
         assertThat(held.queueOffset(99_999)).isEqualTo(99_998);
     }
+
+    @Test
+    void stragglersKeepTheirDataAndAreVisitedWithoutTheGaps() {
+        HeldMessages held = new HeldMessages();
+        for (long sequence = 1; sequence < 1_000_000; sequence++) {
+            held.add(2 * sequence, 7, true, (int) sequence);
+            if (sequence % 100_000 != 0) held.remove(sequence);
+        }
+        int steps = 0;
+        for (long sequence = held.firstSequence(); sequence < held.nextSequence(); sequence = held.after(sequence)) {
+            assertThat(held.queueOffset(sequence)).isEqualTo(200_000L * ++steps);
+            assertThat(held.keyHash(sequence)).isEqualTo((int) sequence);
+            assertThat(held.priority(sequence)).isEqualTo(7);
+            assertThat(held.inMemory(sequence)).isTrue();
+            held.remove(sequence);
+        }
+        assertThat(steps).isEqualTo(9);
+        assertThat(held.size()).isZero();
+    }
 }
