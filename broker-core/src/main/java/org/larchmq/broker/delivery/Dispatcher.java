@@ -61,6 +61,8 @@ public final class Dispatcher implements DeliveryTurn {
     private final ArrayDeque<Feed> ready = new ArrayDeque<>();
 
     private final ArrayDeque<Feed> waiting = new ArrayDeque<>();
+    private final DeferredFeeds deferred = new DeferredFeeds();
+    private boolean wereDeferredSkipped;
     private final Map<Subscription, Feed> feeds = new IdentityHashMap<>();
     /** Those about which the state has noted something since the last turn. */
     private final ArrayDeque<Feed> withNews = new ArrayDeque<>();
@@ -148,24 +150,43 @@ public final class Dispatcher implements DeliveryTurn {
         dueDeadLetters.goOn();
         beginWork();
         collectNews();
+        boolean deferredGoFirst = wereDeferredSkipped;
+        if (deferredGoFirst) serveDeferred();
         long sharedUsed = 0;
-        for (int turns = ready.size(); turns > 0 && !isWorkUsedUp(); turns--) {
+        for (int turns = ready.size(); turns > 0; turns--) {
             Feed feed = ready.poll();
+            if (deferIfOverBudget(feed)) continue;
             long now = clock.nanoTime();
             long earned = earnings.of(feed.earned(), now);
             long shared = waiting.isEmpty() ? SHARED_NANOS - sharedUsed : 0;
             if (earned < LEAST_NANOS && shared <= 0) waiting.add(feed);
             else sharedUsed += serve(feed, now, earned + Math.max(0, shared));
         }
-        for (int turns = waiting.size(); turns > 0 && sharedUsed < SHARED_NANOS && !isWorkUsedUp(); turns--) {
+        for (int turns = waiting.size(); turns > 0 && sharedUsed < SHARED_NANOS; turns--) {
             Feed feed = waiting.poll();
+            if (deferIfOverBudget(feed)) continue;
             long nanos = waiting.isEmpty() ? Math.max(SLICE_NANOS, SHARED_NANOS - sharedUsed) : SLICE_NANOS;
             sharedUsed += serve(feed, clock.nanoTime(), nanos);
         }
+        wereDeferredSkipped = !deferredGoFirst && deferred.size() > 0 && isWorkUsedUp();
+        if (!deferredGoFirst) serveDeferred();
         earnings.turnEnds();
         beginWork();
         collectNews();
-        return !ready.isEmpty() || !waiting.isEmpty();
+        return !ready.isEmpty() || !waiting.isEmpty() || deferred.size() > 0;
+    }
+
+    private boolean deferIfOverBudget(Feed feed) {
+        if (!feed.isOverSelectorBudget()) return false;
+        deferred.add(feed);
+        return true;
+    }
+
+    private void serveDeferred() {
+        long usedNanos = 0;
+        for (int turns = deferred.size(); turns > 0 && usedNanos < SHARED_NANOS && !isWorkUsedUp(); turns--) {
+            usedNanos += serve(deferred.next(), clock.nanoTime(), SLICE_NANOS);
+        }
     }
 
     private long serve(Feed feed, long now, long nanos) {
@@ -173,7 +194,8 @@ public final class Dispatcher implements DeliveryTurn {
         boolean more = dispatch(feed, now, nanos);
         long after = clock.nanoTime();
         long unearned = earnings.spend(feed.earned(), Math.max(0, after - now), after);
-        if (more && feed.joinReadyList()) (after - now >= nanos ? waiting : ready).add(feed);
+        if (more && feed.joinReadyList() && !deferIfOverBudget(feed))
+            (after - now >= nanos ? waiting : ready).add(feed);
         return unearned;
     }
 
@@ -291,7 +313,7 @@ public final class Dispatcher implements DeliveryTurn {
 
     /** Destinations' subscriptions that wait for a turn. */
     public int waitingFeeds() {
-        return waiting.size();
+        return waiting.size() + deferred.size();
     }
 
     /** Returns the feeds that were made so far. */
@@ -329,6 +351,7 @@ public final class Dispatcher implements DeliveryTurn {
         if (feed.isInReadyList()) {
             ready.remove(feed);
             waiting.remove(feed);
+            deferred.remove(feed);
             feed.leftReadyList();
         }
     }

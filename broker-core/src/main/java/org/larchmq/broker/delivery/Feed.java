@@ -194,9 +194,14 @@ public final class Feed {
         return left <= 0 || unfinished;
     }
 
+    /** Whether this feed evaluates selectors, and the cycle's budget for them is spent. */
+    boolean isOverSelectorBudget() {
+        return (handOver.isFiltered() || scan.consumers() > 0) && dispatcher.isWorkUsedUp();
+    }
+
     private int deliver(Consumer consumer, int most) {
         if (!consumer.canTake()) return 0;
-        if (dispatcher.isWorkUsedUp() || hasWorked && dispatcher.isTurnOver()) {
+        if (isOverSelectorBudget() || hasWorked && dispatcher.isTurnOver()) {
             wasCutShort = true;
             return 0;
         }
@@ -210,8 +215,12 @@ public final class Feed {
     /** Whose application waits comes first; one message each. */
     private int serveWaiting() {
         int delivered = 0;
+        int first = turn;
         for (int i = 0; i < consumers.size(); i++) {
-            if (consumers.get(i).isWaiting()) delivered += deliver(consumers.get(i), 1);
+            int index = (first + i) % consumers.size();
+            int given = consumers.get(index).isWaiting() ? deliver(consumers.get(index), 1) : 0;
+            if (given > 0) turn = index + 1;
+            delivered += given;
         }
         return delivered;
     }

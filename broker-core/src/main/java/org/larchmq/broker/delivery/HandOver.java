@@ -43,6 +43,10 @@ final class HandOver {
         this.notAskedBelow = filter == null ? null : new long[Destination.PRIORITIES];
     }
 
+    boolean isFiltered() {
+        return filter != null;
+    }
+
     /** Whether the subscription wants a message that is about to be kept in memory or logged. */
     boolean wants(ByteBuffer buffer, int at, String publisher) {
         if (filter == null) return true;

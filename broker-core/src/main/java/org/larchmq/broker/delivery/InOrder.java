@@ -117,6 +117,7 @@ final class InOrder {
                 int count = 1 + (keyed == null ? 0 : keyed.takeFollowers());
                 delivered += count;
                 bytes += count * dispatcher.message().size();
+                if (feed.isOverSelectorBudget()) break;
             } else if (endsAfterPass(next == Next.PASSED_OVER_UNREAD ? 1 : READ_COST)) {
                 isUsedUp = true;
                 return delivered;

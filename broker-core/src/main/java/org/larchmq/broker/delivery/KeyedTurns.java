@@ -115,6 +115,7 @@ final class KeyedTurns implements KeyOrder.Turns {
         int count = 0;
         for (int looked = 0; looked < MOST_FOLLOWERS; looked++) {
             if (!taker.canTake() || handout.hasReturned()) break; // what was returned may be older
+            if (feed.isOverSelectorBudget()) break;
             long place = order.takeFollower(hash, given, handout.next());
             if (place < 0) break;
             long offset = Place.queueOffset(place);

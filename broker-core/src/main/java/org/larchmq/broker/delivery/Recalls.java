@@ -58,7 +58,11 @@ final class Recalls {
             if (consumers.get(i).wantsRecall()) inNeed = consumers.get(i);
         }
         wanted = waiting || inNeed != null;
-        if (inNeed == null) return;
+        if (inNeed == null) {
+            // an idle consumer asks only once, but a message group can become movable later
+            if (waiting && richest(nowMillis) != null) lookAgainAt(nowMillis + PATIENCE_MILLIS);
+            return;
+        }
         if (recalled != null && nowMillis - recalledAtMillis < PATIENCE_MILLIS) {
             lookAgainAt(recalledAtMillis + PATIENCE_MILLIS); // the last look may have been for an earlier recall
             return;

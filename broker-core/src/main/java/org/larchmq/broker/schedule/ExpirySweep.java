@@ -71,6 +71,7 @@ public final class ExpirySweep {
     private long nowMillis;
     private int rowsLeft;
     private int bytesLeft;
+    private long workBefore;
     private long settled;
 
     public ExpirySweep(Foundation shard, Dispatcher dispatcher) {
@@ -152,6 +153,7 @@ public final class ExpirySweep {
         nowMillis = clock.currentTimeMillis();
         rowsLeft = ROWS_PER_STEP;
         bytesLeft = BYTES_PER_STEP;
+        workBefore = dispatcher.workOfThisTurn();
         while (rowsLeft > 0 && bytesLeft > 0 && !lanes.isEmpty()) {
             Lane lane = lanes.peek();
             if (isThere(lane) && lookAtChunk(lane)) continue;
@@ -260,6 +262,7 @@ public final class ExpirySweep {
             }
             if (!dispatcher.expired().isKept(message, dispatcher)) settle(subscription, lane.priority());
             else if (!keep(message)) continue;
+            if (areKept && dispatcher.workOfThisTurn() - workBefore > Dispatcher.MOST_WORK) bytesLeft = 0;
             if (areKept && (bytesLeft -= bytes) <= 0) {
                 next--; // the other subscriptions have their turn in the next step
                 return;

@@ -18,6 +18,8 @@ final class Evaluation {
     static final int WORK_LIMIT = 500_000;
     /** What an evaluation costs at least, in the same unit. */
     private static final int LEAST_WORK = 64;
+    /** The cost of passing one property; a message can have tens of thousands. */
+    private static final int PROPERTY_WORK = 8;
 
     private static final ThreadLocal<Evaluation> OF_THIS_THREAD = new ThreadLocal<>();
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -156,6 +158,7 @@ final class Evaluation {
             int index = SortedStrings.find(names, message, nameAt, length);
             int typeAt = reader.position();
             Values.skip(reader);
+            workSoFar += PROPERTY_WORK;
             if (index >= 0 && valueAt[index] == ABSENT) {
                 valueAt[index] = typeAt;
                 missing--;
