@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs short tasks at their time, in one thread for all connections of this JVM, which ends when there are no tasks.
  */
-final class SharedTimer {
+public final class SharedTimer {
     private static final ScheduledThreadPoolExecutor TIMER = timer();
     private static final Sweeps SWEEPS = new Sweeps((intervalMillis, task) ->
             TIMER.scheduleWithFixedDelay(task, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS));
@@ -25,6 +25,11 @@ final class SharedTimer {
 
     static Future<?> once(int delayMillis, Runnable task) {
         return TIMER.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task once, after a delay. It must not wait for the network or the application. */
+    public static void runLater(int delayMillis, Runnable task) {
+        once(delayMillis, task);
     }
 
     /** Repeats a task. Its first run comes after an interval or earlier. */

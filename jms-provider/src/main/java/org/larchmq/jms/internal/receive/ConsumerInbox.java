@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.receive;
 
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.message.ReturnNotes;
@@ -9,6 +10,7 @@ import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.DeliveryBatch;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.GroupId;
 
 /**
  * What one consumer has been sent, and what became of it. Guarded by the lock of its session's inbox, except for what
@@ -41,7 +43,10 @@ public final class ConsumerInbox implements ReturnNotes {
     private final AckRanges unreadable = new AckRanges();
     private final AckRanges outlived = new AckRanges();
     private final FailedKeys failed = new FailedKeys();
+    private final IdleState idle = new IdleState();
+    private boolean shared;
     private Delivered current;
+    private Delivered lastTaken; // null unless more messages were buffered behind it
     private JMSException refusal;
     private long lastSeen;
     private int losses;
@@ -97,6 +102,19 @@ public final class ConsumerInbox implements ReturnNotes {
         return tracked;
     }
 
+    /** Whether other consumers may compete for its messages: it reads a queue or a shared subscription. */
+    boolean isShared() {
+        return shared;
+    }
+
+    public void setShared(boolean isShared) {
+        shared = isShared;
+    }
+
+    IdleState idle() {
+        return idle;
+    }
+
     /** Whether each message is asked for; otherwise the broker sends messages ahead. */
     public boolean isOnDemand() {
         return credit.prefetch() == 0;
@@ -127,6 +145,7 @@ public final class ConsumerInbox implements ReturnNotes {
         outlived.clear();
         failed.connectionLost();
         credit.connectionLost();
+        idle.reset();
         current = null;
         lastSeen = 0;
         announced = false;
@@ -139,6 +158,7 @@ public final class ConsumerInbox implements ReturnNotes {
     void add(DeliveryBatch batch) {
         failed.arrived(batch);
         buffer.add(batch);
+        idle.reset();
         credit.setDemanded(false);
     }
 
@@ -163,6 +183,7 @@ public final class ConsumerInbox implements ReturnNotes {
         Delivered message = buffer.next();
         lastSeen = Math.max(lastSeen, message.sequence());
         handedAfter = losses;
+        lastTaken = buffer.isEmpty() ? null : message;
         return message;
     }
 
@@ -203,6 +224,7 @@ public final class ConsumerInbox implements ReturnNotes {
 
     /** Drops what is buffered. Returns the messages' numbers, so that they can be given back. */
     AckRanges dropBuffered() {
+        lastTaken = null;
         return buffer.drop();
     }
 
@@ -224,10 +246,13 @@ public final class ConsumerInbox implements ReturnNotes {
         return buffer.bytes();
     }
 
-    /** Drops the later half of what is buffered. Returns the messages' numbers, so that they can be given back. */
+    /** Drops about half of what is buffered. Returns the messages' numbers, so that they can be given back. */
     AckRanges dropHalf() {
         if (!failed.isEmpty()) buffer.dropIf(failed::isFollower); // the broker has those; a recall resets the credit
-        return buffer.dropHalf();
+        Delivered inProgress = current != null ? current : lastTaken;
+        int activeGroup = inProgress == null ? 0 : new GroupId().hash(inProgress.frame(), inProgress.at());
+        Set<Delivered> chosen = RecallChoice.of(buffer.messages(), hash -> hash == activeGroup || keys.has(hash));
+        return buffer.dropIf(chosen::contains);
     }
 
     /** Number of the last message that the application has seen; 0 for none. */

@@ -134,9 +134,20 @@ final class Consumption {
         boolean hadCredit = onDemand ? credit.isDemanded() || gaveUp : credit.isGranted();
         if (!hadCredit || pending.isWithheld(consumer)) return false;
         credit.setRecalled();
-        if (consumer.listener() != null) return !consumer.isOnDemand() || consumer.current() == null;
+        if (consumer.listener() != null) {
+            if (!gaveUp && consumer.current() == null) return true;
+            renewRecalledCredit(consumer); // credit now would fetch the same messages back to a busy listener
+            return false;
+        }
         if (onDemand) credit.setDemanded(true);
         return onDemand || !gaveUp;
+    }
+
+    /** Has the dispatch thread, once it is free, renew the recalled credit of a listener that has nothing buffered. */
+    void renewRecalledCredit(ConsumerInbox consumer) {
+        if (consumer.listener() == null || !consumer.credit().isRecalled() || consumer.hasMessages()) return;
+        pending.markDirty(consumer);
+        pending.setUrgent();
     }
 
     /** Makes the next flush grant credit again that was recalled, because a receiver waits. */

@@ -18,6 +18,7 @@ public final class Credits {
     private final Link link;
     private final InboxLock lock;
     private final Gate gate;
+    private final IdleListeners idleListeners;
     private final int timeoutMillis;
 
     /** @param timeoutMillis how long to wait for an answer of the broker (requestTimeout) */
@@ -28,6 +29,7 @@ public final class Credits {
         link = binding.link();
         lock = state.lock();
         gate = state.gate();
+        idleListeners = state.idleListeners();
     }
 
     /** Grants a consumer its credit, if the connection is started and the consumer has none. */
@@ -39,6 +41,7 @@ public final class Credits {
         try {
             on = binding.transport();
             if (!gate.isRunning() || !binding.isAttached() || consumer.isClosed()) return;
+            idleListeners.checkSoon();
             Credit credit = consumer.credit();
             if (consumer.isOnDemand() && consumer.listener() == null) {
                 if (credit.isWanted()) demand(consumer, frame);
@@ -95,6 +98,7 @@ public final class Credits {
         try {
             consumer.credit().setDemanded(false);
             consumer.credit().setWanted(false);
+            consumer.idle().reset();
         } finally {
             lock.unlock();
         }
@@ -115,6 +119,7 @@ public final class Credits {
     /** Grants a consumer again, after {@link #revoke}, what it had. */
     static void renew(ConsumerInbox consumer, ByteWriter out) {
         Credit credit = consumer.credit();
+        consumer.idle().reset();
         credit.setDemanded(false);
         if (!consumer.isTracked() || !credit.isGranted() || consumer.isClosed()) return;
         credit.returned();

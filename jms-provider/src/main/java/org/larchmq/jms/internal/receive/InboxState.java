@@ -9,4 +9,5 @@ record InboxState(
         Gate gate,
         Consumers consumers,
         ReadyConsumers ready,
-        Acknowledger acknowledger) {}
+        Acknowledger acknowledger,
+        IdleListeners idleListeners) {}

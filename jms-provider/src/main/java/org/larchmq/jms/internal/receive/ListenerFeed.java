@@ -22,6 +22,7 @@ public final class ListenerFeed {
     private final Consumption consumption;
     private final Announcements announcements;
     private final MessageCheck check;
+    private final IdleListeners idleListeners;
     private final Clock clock;
     private boolean dismissed;
 
@@ -32,6 +33,7 @@ public final class ListenerFeed {
         gate = state.gate();
         consumers = state.consumers();
         ready = state.ready();
+        idleListeners = state.idleListeners();
         acknowledger = state.acknowledger();
         consumption = acknowledger.consumption();
         announcements = new Announcements(binding);
@@ -65,6 +67,7 @@ public final class ListenerFeed {
                     if (gate.isOver() || waits && dismissed) return null;
                     next = gate.isOpen() ? handOverFirst() : null;
                     announced = announcements.takeUnflushed();
+                    idleListeners.setIdle(waits && next == null);
                     if (next != null) break;
                     if (acknowledger.hasPending()) flush = true;
                     else if (!waits && ready.isEmpty()) return null;

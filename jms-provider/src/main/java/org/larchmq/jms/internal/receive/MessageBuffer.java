@@ -76,32 +76,19 @@ final class MessageBuffer {
         return size;
     }
 
-    /** Adds up the sizes of the messages, for which it takes their batches apart. */
-    long bytes() {
+    /** Returns the messages in their order, for which it takes their batches apart. */
+    List<Delivered> messages() {
         for (DeliveryBatch batch : batches) {
             while (batch.remaining() > 0) putBack.add(batch.next());
         }
         batches.clear();
-        long bytes = 0;
-        for (Delivered message : putBack) bytes += message.size();
-        return bytes;
+        return List.copyOf(putBack);
     }
 
-    /** Drops the later half of the messages, or the only one. Returns their numbers, so that they can be given back. */
-    AckRanges dropHalf() {
-        ArrayDeque<long[]> dropped = new ArrayDeque<>();
-        int left = (size + 1) / 2;
-        size -= left;
-        while (left > 0 && !batches.isEmpty()) {
-            DeliveryBatch last = batches.peekLast();
-            int messages = Math.min(left, last.remaining());
-            dropped.push(new long[] {last.dropLast(messages), messages});
-            if (last.remaining() == 0) batches.pollLast();
-            left -= messages;
-        }
-        for (; left > 0; left--) dropped.push(new long[] {putBack.pollLast().sequence(), 1});
-        AckRanges ranges = new AckRanges();
-        for (long[] range : dropped) ranges.add(range[0], (int) range[1]);
-        return ranges;
+    /** Adds up the sizes of the messages. */
+    long bytes() {
+        long bytes = 0;
+        for (Delivered message : messages()) bytes += message.size();
+        return bytes;
     }
 }

@@ -8,17 +8,15 @@ import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.time.Clock;
-import org.larchmq.wire.FrameType;
 
 /** Hands a session's messages to threads that ask for them: {@code receive()} and connection consumers. */
 public final class Receiver {
-    private static final long ASK_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** A receiver with less time than this does not wait for an answer of the broker. */
     private static final long SHORTEST_ASK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final long NOT_SET = Long.MIN_VALUE;
-    private static final long NEVER = Long.MAX_VALUE;
-    private static final int NO_EPOCH = -1;
+    private static final long NEVER = IdleState.NEVER;
 
     private final Binding binding;
     private final InboxLock lock;
@@ -98,7 +96,7 @@ public final class Receiver {
         Delivered message = null;
         JMSException unreadable = null;
         long askAtNanos = consumer.isTracked() ? NOT_SET : NEVER;
-        int askedIn = NO_EPOCH;
+        boolean hasAsked = false;
         while (true) {
             boolean flush = false;
             boolean ask = false;
@@ -108,9 +106,9 @@ public final class Receiver {
                 while (message == null && !flush && !ask) {
                     if (gate.isOver(consumer)) return null;
                     gate.checkNotAbandoned();
-                    if (askedIn != NO_EPOCH && askedIn != binding.epoch()) {
-                        askAtNanos = NOT_SET; // ask again after each loss; without time left for that, the time ends it
-                        askedIn = NO_EPOCH;
+                    if (hasAsked && !consumer.idle().hasAsked()) {
+                        askAtNanos = NOT_SET; // the broker has forgotten the ASK
+                        hasAsked = false;
                     }
                     boolean isAllowed = mayHandOver(consumer); // asked once: a lease may come at any moment
                     if (isAllowed && looks) {
@@ -128,9 +126,10 @@ public final class Receiver {
                     } else if (askAtNanos == NEVER || !gate.isOpen() || !binding.isAttached()) {
                         if (!lock.await(deadlineNanos)) return null;
                     } else {
-                        if (askAtNanos == NOT_SET) askAtNanos = whenToAsk(deadlineNanos);
+                        if (askAtNanos == NOT_SET) askAtNanos = whenToAsk(consumer, deadlineNanos);
                         if (askAtNanos != NEVER) ask = !lock.await(askAtNanos);
-                        if (ask) askedIn = binding.epoch();
+                        if (ask) consumer.idle().asked(clock.nanoTime());
+                        hasAsked = ask;
                     }
                 }
                 announced = announcements.takeUnflushed();
@@ -166,22 +165,20 @@ public final class Receiver {
     }
 
     /** Soon, so that no receiver starves; not at once, because most often the message is on its way. */
-    private long whenToAsk(long deadlineNanos) {
+    private long whenToAsk(ConsumerInbox consumer, long deadlineNanos) {
         long now = clock.nanoTime();
-        if (deadlineNanos == Long.MAX_VALUE) return now + ASK_AFTER_NANOS;
+        long due = consumer.isShared() ? consumer.idle().askAtNanos(now) : NEVER; // counts earlier, shorter waits too
+        if (due != NEVER && due - now <= 0 && deadlineNanos > now) return now;
+        if (deadlineNanos == Long.MAX_VALUE) return now + IdleState.ASK_AFTER_NANOS;
         long half = (deadlineNanos - now) / 2;
-        return half < SHORTEST_ASK_NANOS ? NEVER : now + Math.min(ASK_AFTER_NANOS, half);
+        return half < SHORTEST_ASK_NANOS ? NEVER : now + Math.min(IdleState.ASK_AFTER_NANOS, half);
     }
 
     /** Tells the broker that a receiver waits, so that it recalls messages that lie idle elsewhere. */
     private void ask(ConsumerInbox consumer) {
         Transport to = binding.transport();
         // on a transport that has ended this does nothing: the gate says whether that was a loss or a close
-        to.outbound().appendWithoutWaiting(out -> {
-            int mark = FrameType.ASK.begin(out);
-            out.putInt(consumer.id());
-            FrameType.end(out, mark);
-        });
+        to.outbound().appendWithoutWaiting(out -> IdleState.encodeAsk(consumer.id(), out));
         to.outbound().flushSoon();
     }
 

@@ -205,6 +205,7 @@ public final class Redelivery {
         lock.lock();
         try {
             gate.setSuspended(suspend);
+            inbox.state().idleListeners().checkSoon();
             lock.wake();
         } finally {
             lock.unlock();

@@ -28,7 +28,7 @@ final class SeenKeys {
         hashes[count++] = hash;
     }
 
-    private boolean has(int hash) {
+    boolean has(int hash) {
         for (int i = count - 1; i >= 0; i--) if (hashes[i] == hash) return true;
         return false;
     }

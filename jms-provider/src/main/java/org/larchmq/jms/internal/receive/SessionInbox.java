@@ -29,6 +29,7 @@ public final class SessionInbox implements UnitOfWork {
     private final ReadyConsumers ready = new ReadyConsumers();
     private final Acknowledger acknowledger;
     private final Consumption consumption;
+    private final IdleListeners idleListeners;
     private boolean unitLost;
 
     public SessionInbox(Binding binding, AckMode mode) {
@@ -36,11 +37,12 @@ public final class SessionInbox implements UnitOfWork {
         lock = new InboxLock(binding);
         acknowledger = new Acknowledger(binding, lock, gate, consumers, mode);
         consumption = acknowledger.consumption();
+        idleListeners = new IdleListeners(binding, lock, gate, consumers);
     }
 
     /** For the classes of this room that work on the same session. */
     InboxState state() {
-        return new InboxState(binding, lock, gate, consumers, ready, acknowledger);
+        return new InboxState(binding, lock, gate, consumers, ready, acknowledger, idleListeners);
     }
 
     public Acknowledger acknowledger() {
@@ -86,6 +88,8 @@ public final class SessionInbox implements UnitOfWork {
             int messages = credit.dueMessages();
             int bytes = credit.dueBytes();
             if (grants) credit.returned();
+            consumer.idle().reset();
+            idleListeners.checkSoon();
             lock.wake();
             return out -> {
                 if (grants) Credit.encode(consumer.id(), messages, bytes, out); // first, so that the answer finds it
@@ -110,6 +114,7 @@ public final class SessionInbox implements UnitOfWork {
         try {
             if (gate.isClosed() || !binding.isAttachedTo(madeOn)) return false;
             consumers.add(consumer);
+            idleListeners.consumerAdded(consumer);
             return true;
         } finally {
             lock.unlock();
@@ -206,6 +211,7 @@ public final class SessionInbox implements UnitOfWork {
         lock.lock();
         try {
             consumer.setListener(listener);
+            consumption.renewRecalledCredit(consumer);
             ready.offer(consumer);
             lock.wake();
         } finally {

@@ -63,6 +63,7 @@ final class OpenConsumers {
         if (lends && options.prefetch() == 0) options = options.with(Option.PREFETCH, "1"); // no receiver would ask
         ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, options);
         LarchDestination from = request.from();
+        consumer.setShared(!from.kind().isTopic() || (request.flags() & CreateConsumer.SHARED) != 0);
         String selector = request.selector() == null ? "" : request.selector();
         int handling = tracked ? 0 : CreateConsumer.UNTRACKED;
         int details = options.deliveryDetails() ? CreateConsumer.DETAILS : 0;
