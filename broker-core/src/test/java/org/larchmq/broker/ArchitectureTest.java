@@ -38,6 +38,7 @@ class ArchitectureTest {
             "guard",
             "topology",
             "schedule",
+            "retention",
             "send",
             "consume",
             "transaction",

@@ -128,7 +128,7 @@ final class LaneMeter {
     }
 
     private long nextWaiting(long from) {
-        return inMemory ? lane.inMemory().next(from) : lane.nextWaiting(from);
+        return inMemory ? lane.inMemory().next(from) : lane.nextPending(from);
     }
 
     private void add(Stretch one) {

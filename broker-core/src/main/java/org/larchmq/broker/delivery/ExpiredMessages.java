@@ -4,6 +4,7 @@ import org.larchmq.broker.deadletter.Failure;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.Traffic;
 import org.larchmq.store.io.StoreException;
 
@@ -44,6 +45,7 @@ public final class ExpiredMessages {
         if (!forwarder.hasRoomFor(message)) return false;
         Destination queue = redeliveryRules.expiryQueueOf(message.subscription().destination());
         int attempts = message.cursor().attempts(message.queueOffset());
+        releaseRetained(message);
         boolean isMoved = forwarder.giveUp(message, queue, new Failure(Failure.EXPIRED, "", attempts, ""));
         if (isMoved) message.subscription().destination().count(Traffic.Event.EXPIRED, 1);
         return true;
@@ -52,5 +54,14 @@ public final class ExpiredMessages {
     /** As {@link #keep}, for what is found while messages are handed out: without room it is looked at again later. */
     void keepOrWait(WaitingMessage message, Dispatcher dispatcher) {
         NoRoom.tryOrWait(message, dispatcher, () -> keep(message));
+    }
+
+    /** Otherwise a seek before the next sweep would put a second copy into the expiry queue. */
+    private void releaseRetained(WaitingMessage message) {
+        Retention retention = message.subscription().destination().retention();
+        if (retention == null || message.inMemory() || !retention.retains(message.priority(), message.queueOffset())) {
+            return;
+        }
+        forwarder.drop(new WaitingMessage(retention.subscription(), message.priority(), message.queueOffset(), false));
     }
 }

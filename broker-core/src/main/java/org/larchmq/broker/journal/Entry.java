@@ -20,6 +20,7 @@ public sealed interface Entry
                 ScheduleEntry,
                 HalfEntry,
                 OutcomeEntry,
+                RetentionEntry,
                 ShardEntry,
                 SettingEntry {
     /** Number, name and layout of its type. */

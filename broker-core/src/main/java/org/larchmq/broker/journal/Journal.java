@@ -42,7 +42,7 @@ public final class Journal {
      * @throws ProtocolException LIMIT_REACHED when the entry is too large for the log; nothing has changed
      */
     public long append(Entry entry) {
-        return append(entry, log.maxPayloadBytes());
+        return append(entry, log.maxPayloadBytes(), clockMillis.getAsLong());
     }
 
     /**
@@ -50,34 +50,47 @@ public final class Journal {
      * It is not refused for its size: store.segmentSize may have been lowered since.
      */
     public long appendAccepted(Entry entry) {
-        return append(entry, Integer.MAX_VALUE);
+        return appendCopy(entry, clockMillis.getAsLong());
     }
 
-    private long append(Entry entry, int maxPayloadBytes) {
+    /** Like {@link #appendAccepted}, for a relocated message, which keeps the timestamp of its first entry. */
+    public long appendCopy(Entry entry, long storedAtMillis) {
+        return append(entry, Integer.MAX_VALUE, storedAtMillis);
+    }
+
+    private long append(Entry entry, int maxPayloadBytes, long timestampMillis) {
         if (owedEpoch != null) writeOwedEpoch();
-        long physicalOffset = write(entry, maxPayloadBytes);
+        long physicalOffset = write(entry, maxPayloadBytes, timestampMillis);
+        state.beforeEntry(physicalOffset, timestampMillis);
         apply(physicalOffset, log.lastEntrySizeBytes(), entry);
         return physicalOffset;
     }
 
-    private long write(Entry entry, int maxPayloadBytes) {
+    private long write(Entry entry, int maxPayloadBytes, long timestampMillis) {
         scratch.clear();
         if (entry instanceof MessageStored stored) { // most are: called by their class, not by the interface
             stored.encode(scratch);
             MessageRef message = stored.message();
-            return write(MessageEntry.MESSAGE_STORED, message.buffer(), message.at(), message.size(), maxPayloadBytes);
+            return write(
+                    MessageEntry.MESSAGE_STORED,
+                    message.buffer(),
+                    message.at(),
+                    message.size(),
+                    maxPayloadBytes,
+                    timestampMillis);
         }
         entry.encode(scratch);
-        return write(entry.kind(), entry.bulk(), entry.bulkAt(), entry.bulkBytes(), maxPayloadBytes);
+        return write(entry.kind(), entry.bulk(), entry.bulkAt(), entry.bulkBytes(), maxPayloadBytes, timestampMillis);
     }
 
     /** Writes what {@link #scratch} has, then the bulk. */
-    private long write(EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes, int maxPayloadBytes) {
+    private long write(
+            EntryKind kind, ByteBuffer bulk, int bulkAt, int bulkBytes, int maxPayloadBytes, long timestampMillis) {
         if (kind.featureLevel() > featureLevel) throw tooNew(kind.featureLevel(), "the request");
         int head = scratch.size();
         long bytes = (long) head + bulkBytes;
         if (bytes > maxPayloadBytes) throw tooLarge(bytes);
-        ByteBuffer payload = log.beginOfAnySize(kind.number(), (int) bytes, clockMillis.getAsLong());
+        ByteBuffer payload = log.beginOfAnySize(kind.number(), (int) bytes, timestampMillis);
         int at = payload.position();
         payload.put(at, scratch.array(), 0, head);
         if (bulkBytes > 0) payload.put(at + head, bulk, bulkAt, bulkBytes);
@@ -107,7 +120,7 @@ public final class Journal {
     }
 
     private void writeOwedEpoch() {
-        write(owedEpoch, log.maxPayloadBytes());
+        write(owedEpoch, log.maxPayloadBytes(), clockMillis.getAsLong());
         owedEpoch = null;
     }
 

@@ -41,4 +41,10 @@ public final class Replay {
         in.end();
         state.apply(physicalOffset, entryBytes, entry);
     }
+
+    /** Like {@link #read(long, int, byte, ByteBuffer)}, with the entry's timestamp, which indexes retained messages. */
+    public void read(long physicalOffset, int entryBytes, byte type, long timestampMillis, ByteBuffer payload) {
+        state.beforeEntry(physicalOffset, timestampMillis);
+        read(physicalOffset, entryBytes, type, payload);
+    }
 }

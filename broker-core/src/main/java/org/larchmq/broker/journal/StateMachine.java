@@ -10,4 +10,7 @@ public interface StateMachine {
      * @param entryBytes     size of the entry in the log
      */
     void apply(long physicalOffset, int entryBytes, Entry entry);
+
+    /** Announces the timestamp in the header of the entry that is applied next, in ms since 1970. */
+    default void beforeEntry(long physicalOffset, long timestampMillis) {}
 }

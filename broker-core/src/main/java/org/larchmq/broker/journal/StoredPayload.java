@@ -6,6 +6,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
+import org.larchmq.store.log.EntryTime;
 
 /**
  * Payload of an entry that carries a whole message, see {@link MessageEntry} and {@link ForwardEntry}. Its fields can be read
@@ -131,6 +132,16 @@ public record StoredPayload(
         int messageAt = messageAt(payload, at);
         if (wasMoved) return payload.getLong(messageAt - Long.BYTES) < offset;
         return MessageLayout.deliveryTimeMillis(payload, messageAt) != 0;
+    }
+
+    /**
+     * Returns the message's time: when it was first stored, or its delivery time if that is later.
+     *
+     * @param read the buffer that the log returned, not a copy: the store time is in the header before the payload
+     * @param at where the payload begins
+     */
+    public static long timeMillis(ByteBuffer read, int at) {
+        return Math.max(EntryTime.millis(read, at), MessageLayout.deliveryTimeMillis(read, messageAt(read, at)));
     }
 
     /** Where the detour is, or would be. */

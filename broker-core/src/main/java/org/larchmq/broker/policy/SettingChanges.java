@@ -2,6 +2,7 @@ package org.larchmq.broker.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.settings.DestinationPattern;
@@ -23,6 +24,7 @@ public final class SettingChanges {
     private final Journal journal;
     private final DestinationPolicy policy;
     private Runnable listener;
+    private Consumer<String> nameListener = name -> {};
 
     public SettingChanges(RunTimeSettings current, Journal journal, DestinationPolicy policy) {
         this.current = current;
@@ -33,6 +35,11 @@ public final class SettingChanges {
     /** @param changed told after each change */
     public void onChange(Runnable changed) {
         listener = changed;
+    }
+
+    /** @param changed told the name of each changed setting, before the change is committed */
+    public void onChangeOf(Consumer<String> changed) {
+        nameListener = changed;
     }
 
     /** What counts now. */
@@ -102,6 +109,7 @@ public final class SettingChanges {
     private void append(SettingChanged change) {
         journal.append(change);
         policy.catchUp();
+        nameListener.accept(change.setting());
         if (listener != null) listener.run();
     }
 }

@@ -247,6 +247,7 @@ public final class ExpirySweep {
             earliest = Math.min(earliest, expiration);
             return;
         }
+        if (lane.isRetained(next)) settle(lane.destination().retention().subscription(), lane.priority());
         expireForAll(lane, row.sizeBytes());
     }
 
@@ -288,6 +289,7 @@ public final class ExpirySweep {
     }
 
     private void count(Subscription subscription, long messages) {
+        if (subscription.isRetention()) return; // no consumer has missed them
         subscription.destination().count(Traffic.Event.EXPIRED, messages);
         settled += messages;
     }

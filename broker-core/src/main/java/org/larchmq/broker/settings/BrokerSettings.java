@@ -203,6 +203,7 @@ public record BrokerSettings(
      * @param checkpointIntervalMillis between checkpoints, when there is something new
      * @param checkpointLogBytes       log written since the last checkpoint that asks for one at once
      * @param scrubRateBytes           per second: rate at which the store is read for damage after a start; 0 for never
+     * @param retention bounds of the retained messages of all destinations
      */
     public record Store(
             Flush flush,
@@ -212,7 +213,8 @@ public record BrokerSettings(
             long reservedBytes,
             int checkpointIntervalMillis,
             long checkpointLogBytes,
-            long scrubRateBytes) {
+            long scrubRateBytes,
+            RetentionLimits retention) {
         public static final Store DEFAULT = new Store(Flush.SYNC, 100, 0, 32 << 20, 0, 10_000, 128L << 20, 128L << 20);
 
         public Store {
@@ -228,6 +230,28 @@ public record BrokerSettings(
             if (scrubRateBytes != 0) inRange("store.scrubRate", scrubRateBytes, 1 << 20, 1L << 40);
         }
 
+        /** With automatic retention limits. */
+        public Store(
+                Flush flush,
+                int flushIntervalMillis,
+                long segmentSizeBytes,
+                int tailMemoryBytes,
+                long reservedBytes,
+                int checkpointIntervalMillis,
+                long checkpointLogBytes,
+                long scrubRateBytes) {
+            this(
+                    flush,
+                    flushIntervalMillis,
+                    segmentSizeBytes,
+                    tailMemoryBytes,
+                    reservedBytes,
+                    checkpointIntervalMillis,
+                    checkpointLogBytes,
+                    scrubRateBytes,
+                    RetentionLimits.DEFAULT);
+        }
+
         public Store with(Flush changed) {
             return new Store(
                     changed,
@@ -237,7 +261,21 @@ public record BrokerSettings(
                     reservedBytes,
                     checkpointIntervalMillis,
                     checkpointLogBytes,
-                    scrubRateBytes);
+                    scrubRateBytes,
+                    retention);
+        }
+
+        public Store with(RetentionLimits changed) {
+            return new Store(
+                    flush,
+                    flushIntervalMillis,
+                    segmentSizeBytes,
+                    tailMemoryBytes,
+                    reservedBytes,
+                    checkpointIntervalMillis,
+                    checkpointLogBytes,
+                    scrubRateBytes,
+                    changed);
         }
     }
 

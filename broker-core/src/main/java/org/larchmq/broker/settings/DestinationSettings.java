@@ -103,6 +103,19 @@ public final class DestinationSettings {
                     + " oldest messages instead. Queues always refuse.",
             text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST)));
 
+    public static final DestinationSetting<Long> RETENTION_TIME = add(new DestinationSetting<>(
+            "retention.time",
+            "none",
+            "How long persistent messages are kept for replay, from their arrival, for example 7d. Covers the messages"
+                    + " that arrive after retention is turned on.",
+            text -> text.equals("none") ? NO_LIMIT : positive(Units.durationMillis(text))));
+
+    public static final DestinationSetting<Long> RETENTION_SIZE = add(new DestinationSetting<>(
+            "retention.size",
+            "none",
+            "Maximum size of the messages kept for replay, for example 10GiB. Retention is off if both settings are none.",
+            text -> text.equals("none") ? NO_LIMIT : positive(Units.sizeBytes(text))));
+
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
     private DestinationSettings() {}

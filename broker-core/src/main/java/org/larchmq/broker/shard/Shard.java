@@ -32,6 +32,8 @@ import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
+import org.larchmq.broker.retention.RetentionManager;
+import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.schedule.ExpirySweep;
 import org.larchmq.broker.schedule.RedeliveryTimer;
@@ -88,6 +90,8 @@ public final class Shard {
     private final Budgets budgets;
     private final Door door;
     private final Backlogs backlogs;
+    private final RetentionQuota retentionQuota;
+    private final RetentionManager retention;
     private final AccessReview review;
     private volatile boolean stopped;
 
@@ -119,8 +123,14 @@ public final class Shard {
         policy.onAdvance(cycle::schedule);
         this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
         checkpointer.onFlushWanted(cycle::schedule);
-        checkpointer.onSegmentsDeleted(
-                new Relocation(core, dispatcher, store.logSettings(), checkpointer::takeSoon)::start);
+        this.retentionQuota = new RetentionQuota(settings.store().retention(), around.disk(), store.logSettings());
+        this.retention = new RetentionManager(core, destinationPolicy, retentionQuota);
+        destinations.onCreated(retention::applyTo);
+        Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), checkpointer::takeSoon);
+        checkpointer.onSegmentsDeleted(() -> {
+            retention.checkpointed();
+            relocation.start();
+        });
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
         this.delayed = new DelayedDelivery(core);
         this.expiry = new ExpirySweep(core, dispatcher);
@@ -136,6 +146,7 @@ public final class Shard {
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         Rooms rooms = rooms(topology(destinations), admission);
         rooms.settings().onChange(backlogs::settingsChanged);
+        rooms.settings().onChangeOf(retention::settingChanged);
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
@@ -186,6 +197,7 @@ public final class Shard {
     /** Goes on with what recovery found. First of all. */
     void begin() {
         new Redeliveries(dispatcher).recovered();
+        retention.applyToAll();
         delayed.start();
         halves.begin();
         expiry.begin();
@@ -196,6 +208,11 @@ public final class Shard {
     /** See {@link GivenUpMessages}. */
     void settleGivenUp(NavigableMap<Long, Long> holes) {
         new GivenUpMessages(core, halves, holes).settle();
+    }
+
+    /** See {@link RetentionQuota#replicaFreeBytes}. */
+    public void replicaFreeBytes(long bytes) {
+        retentionQuota.replicaFreeBytes(bytes);
     }
 
     /** Where protocols come in. */

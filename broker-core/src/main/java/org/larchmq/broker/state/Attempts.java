@@ -48,6 +48,18 @@ final class Attempts {
         });
     }
 
+    /** Resets the attempts of some messages; returns those of them that had any. */
+    OffsetSet reset(OffsetSet offsets) {
+        OffsetSet tried = new OffsetSet();
+        byCount.values().removeIf(set -> {
+            tried.addAll(set);
+            set.removeAll(offsets);
+            tried.removeAll(set);
+            return set.isEmpty();
+        });
+        return tried;
+    }
+
     void encode(ByteWriter out) {
         out.putInt(byCount.size());
         byCount.forEach((count, set) -> set.encode(out.putInt(count)));

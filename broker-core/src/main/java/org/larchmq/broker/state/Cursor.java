@@ -10,7 +10,7 @@ import org.larchmq.message.ByteWriter;
  *
  * <pre>
  * a message is   changed by                      and is then
- * waiting        settle                          settled, for ever
+ * waiting        settle                          settled, until a seek
  * waiting        returned, counted               waiting, with one attempt more
  * waiting        returned, not counted           waiting, maybe delivered
  * waiting        reserve, then an unclean stop   waiting, maybe delivered
@@ -86,6 +86,30 @@ public final class Cursor {
         attempts.forget(from, count);
         backOffs.forget(from, count);
         if (!maybeDelivered.isEmpty()) maybeDelivered.remove(from, count);
+    }
+
+    /** Returns the offsets in {@code [from, end)} that are not settled. */
+    OffsetSet unsettledIn(long from, long end) {
+        OffsetSet offsets = new OffsetSet();
+        long first = Math.max(from, lowWater);
+        offsets.add(first, end - first);
+        offsets.removeAll(settledAbove);
+        return offsets;
+    }
+
+    /** Makes messages unsettled, without attempts or delays. Those that were settled or tried count as redelivered. */
+    void rewind(OffsetSet offsets) {
+        if (offsets.isEmpty()) return;
+        long first = offsets.firstFrom(0);
+        if (first < lowWater) {
+            settledAbove.add(first, lowWater - first);
+            lowWater = first;
+        }
+        maybeDelivered.addAll(settledAbove);
+        settledAbove.removeAll(offsets);
+        maybeDelivered.removeAll(settledAbove);
+        maybeDelivered.addAll(attempts.reset(offsets));
+        backOffs.forget(first, Long.MAX_VALUE - first); // only the oldest message of a group may have a delay
     }
 
     void returned(long from, long count, boolean counted) {

@@ -42,7 +42,13 @@ final class Cursors {
         if (subscription == null) return;
         Cursor cursor = subscription.logged(priority);
         long before = cursor.lowWater();
-        cursor.settle(queueOffsets);
+        if (subscription.isRetention()) {
+            for (int i = 0; i < queueOffsets.size(); i++) {
+                subscription.settle(priority, queueOffsets.from(i), queueOffsets.count(i));
+            }
+        } else {
+            cursor.settle(queueOffsets);
+        }
         changed(subscription, priority, before, cursor);
     }
 
@@ -149,7 +155,7 @@ final class Cursors {
     private void skipSettled(Destination destination, int priority) {
         long known = queues.nextPlace(destination.id(), priority);
         long end = known;
-        for (Subscription subscription : destination.subscriptions()) {
+        for (Subscription subscription : destination.holders()) {
             Cursor cursor = subscription.loggedIfAny(priority);
             if (cursor == null) continue;
             while (cursor.firstSettledFrom(end) != Long.MAX_VALUE) {

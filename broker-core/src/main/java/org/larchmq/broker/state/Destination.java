@@ -1,7 +1,9 @@
 package org.larchmq.broker.state;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.larchmq.broker.loop.Earnings;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -25,6 +27,7 @@ public final class Destination {
     private int durableSubscriptions;
     private int noLocalSubscriptions;
     private int delayedMessages;
+    private Retention retention; // null without retention
 
     private Inventory inventory;
     private int slot;
@@ -71,7 +74,7 @@ public final class Destination {
     /** Ends it and its subscriptions. */
     void end() {
         isGone = true;
-        subscriptions.forEach(Subscription::end);
+        holders().forEach(Subscription::end);
     }
 
     /** The time that handing out its messages may take at once. */
@@ -92,6 +95,28 @@ public final class Destination {
         return subscriptions;
     }
 
+    /** The lanes in use, lowest priority first. */
+    public List<Lane> lanes() {
+        return Arrays.stream(lanes).filter(Objects::nonNull).toList();
+    }
+
+    /** Its retained messages; null without retention. */
+    public Retention retention() {
+        return retention;
+    }
+
+    void retention(Retention current) {
+        retention = current;
+    }
+
+    /** Everything that keeps its messages in the log: the subscriptions, and the hidden one of its retention. */
+    public List<Subscription> holders() {
+        if (retention == null) return subscriptions;
+        List<Subscription> all = new ArrayList<>(subscriptions);
+        all.add(retention.subscription());
+        return all;
+    }
+
     void add(Subscription subscription) {
         subscriptions.add(subscription);
         if (subscription.isDurable()) durableSubscriptions++;
@@ -107,16 +132,17 @@ public final class Destination {
 
     /** Whether somebody will have its messages after a restart. */
     public boolean hasDurableSubscriptions() {
-        return durableSubscriptions > 0;
+        return durableSubscriptions > 0 || retention != null;
     }
 
     /** Whether a subscription wants to know who published. */
     public boolean hasNoLocalSubscriptions() {
-        return noLocalSubscriptions > 0;
+        return noLocalSubscriptions > 0 || retention != null && isTopic(); // a later subscription may seek back
     }
 
     /** False only when the selectors and noLocal of all its subscriptions turn a message down. */
     public boolean mayWant(MessageRef message, String publisher) {
+        if (retention != null && message.isPersistent()) return true;
         for (int i = 0; i < subscriptions.size(); i++) {
             if (subscriptions.get(i).wants(message.buffer(), message.at(), publisher)) return true;
         }

@@ -53,7 +53,7 @@ final class Directory {
     void remove(Destination destination) {
         if (byId.remove(destination.id()) != null) inventory.remove(destination);
         (destination.isTopic() ? topicsByName : queuesByName).remove(destination.name());
-        destination.subscriptions().forEach(subscriptions::remove);
+        destination.holders().forEach(subscriptions::remove);
         if (destination.kind().isTemporary()) return;
         changed.remove(destination);
         deleted.add(destination.id());

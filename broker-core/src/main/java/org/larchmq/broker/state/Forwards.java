@@ -4,6 +4,7 @@ import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
 
 /** Takes messages out of where they waited and puts them into another queue: applies the entries about that. Shard thread only. */
 final class Forwards {
@@ -36,7 +37,18 @@ final class Forwards {
         message.set(holder.id(), false, content).at(physicalOffset, entryBytes);
         if (detour.trail().outlivesExpiration()) message.expirationMillis = NewMessage.NEVER;
         queues.append(message, forwarded.queueOffset());
+        if (holder.retention() != null && (!content.isPersistent() || isRedrive(detour, holder))) {
+            holder.retention().release(content.priority(), forwarded.queueOffset(), forwarded.queueOffset() + 1);
+        }
         if (forwarded.onlyFor() != 0 && holder.isTopic()) settleForOthers(holder, forwarded); // a stand-in is a queue
+    }
+
+    /** Whether a dead letter returns to the destination that had the original, so that a replay would deliver it twice. */
+    private static boolean isRedrive(Detour detour, Destination holder) {
+        Trail trail = detour.trail();
+        return detour.givenUpBy() != 0
+                && trail.originKind() == holder.kind()
+                && trail.originName().equals(holder.name());
     }
 
     private static void settleForOthers(Destination holder, MessageForwarded forwarded) {

@@ -72,11 +72,13 @@ public final class HeadComparison {
         String name = destination.kind() + " " + destination.name() + " (" + destination.id() + ")";
         lines.add(name);
         List<Subscription> durable = new ArrayList<>();
-        for (Subscription each : destination.subscriptions()) if (each.isDurable()) durable.add(each);
+        for (Subscription each : destination.holders()) if (each.isDurable()) durable.add(each);
         durable.sort(Comparator.comparingInt(Subscription::id));
         for (Subscription subscription : durable) {
             String its = name + (destination.isTopic() ? " for " + subscription.terms() : "");
-            if (destination.isTopic()) lines.add(its);
+            if (subscription.isRetention())
+                its = name + " retained since " + destination.retention().sinceMillis();
+            lines.add(its);
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 Lane lane = destination.lane(priority);
                 if (lane == null || lane.logged().endOffset() == 0) continue;

@@ -22,7 +22,7 @@ public final class Lane {
     private long volatileLostBelow;
     private EarlyRows early;
 
-    /** The subscription that {@link #nextWaiting} last found furthest behind; null for none. It usually still is. */
+    /** The subscription that {@link #nextPending} last found furthest behind; null for none. It usually still is. */
     private Subscription slowest;
 
     Lane(Destination destination, int priority, ConsumeQueue logged, MemoryBudget budget) {
@@ -92,15 +92,32 @@ public final class Lane {
 
     // ---- what waits in the log's queue
 
-    /** Whether some subscription has not settled the message at a place. */
+    /** Whether the log has to keep a message: it is pending or retained. */
     public boolean isWaiting(long queueOffset) {
+        return isRetained(queueOffset) || isPending(queueOffset);
+    }
+
+    public boolean isRetained(long queueOffset) {
+        return destination.retention() != null && destination.retention().retains(priority, queueOffset);
+    }
+
+    /** Like {@link #nextPending}, for messages that are pending or retained. */
+    public long nextWaiting(long queueOffset) {
+        long pending = nextPending(queueOffset);
+        Retention retention = destination.retention();
+        if (retention == null) return pending;
+        return Math.min(pending, retention.next(priority, Math.max(queueOffset, logged.startOffset())));
+    }
+
+    /** Whether some subscription has not settled the message at a place. */
+    public boolean isPending(long queueOffset) {
         List<Subscription> all = destination.subscriptions();
         for (int i = 0; i < all.size(); i++) if (!all.get(i).logged(priority).isSettled(queueOffset)) return true;
         return false;
     }
 
     /** The first place at or above one that some subscription has not settled; not below the queue's end for none. */
-    public long nextWaiting(long queueOffset) {
+    public long nextPending(long queueOffset) {
         long from = Math.max(queueOffset, logged.startOffset());
         long next = logged.endOffset();
         if (slowest != null) next = Math.min(next, slowest.logged(priority).firstUnsettledFrom(from));

@@ -29,6 +29,9 @@ final class NewMessage {
     long expirationMillis;
     /** 0 for at once. */
     long deliverAtMillis;
+
+    /** JMSDeliveryTime; valid only while the entry with the message itself is applied. */
+    long deliveryTimeMillis;
     /** With the sequence its identity. */
     long producerId;
     /** The producer's number of the message. */
@@ -42,6 +45,7 @@ final class NewMessage {
         tagHash = message.tagHash();
         keyHash = groupId.hash(message.buffer(), message.at());
         expirationMillis = message.expirationMillis();
+        deliveryTimeMillis = message.deliveryTimeMillis();
         producerId = message.producerId();
         sequence = message.sequence();
         deliverAtMillis = 0;

@@ -62,6 +62,15 @@ public final class OffsetSet {
         other.chunks.forEach((number, bits) -> made(number).or(bits));
     }
 
+    public void removeAll(OffsetSet other) {
+        other.chunks.forEach((number, removed) -> {
+            RoaringBitmap bits = find(number);
+            if (bits == null) return;
+            bits.andNot(removed);
+            if (bits.isEmpty()) drop(number);
+        });
+    }
+
     public boolean contains(long offset) {
         RoaringBitmap bits = find(offset >>> CHUNK_BITS);
         return bits != null && bits.contains(within(offset));

@@ -21,6 +21,8 @@ final class Queues {
     private final UncommittedRows uncommitted = new UncommittedRows();
     private final ExpiringLanes expiring = new ExpiringLanes();
     private long emptyPlaces;
+    private long entryOffset;
+    private long entryMillis;
 
     Queues(Directory directory, ConsumeQueueStore store, MemoryBudget budget) {
         this.directory = directory;
@@ -38,6 +40,11 @@ final class Queues {
 
     UncommittedRows uncommitted() {
         return uncommitted;
+    }
+
+    /** The timestamp of the entry that is being applied. */
+    long entryMillis() {
+        return entryMillis;
     }
 
     ExpiringLanes expiring() {
@@ -75,6 +82,23 @@ final class Queues {
 
     // ---- changes
 
+    /** Notes the position and timestamp of the entry that is applied next. */
+    void beforeEntry(long physicalOffset, long timestampMillis) {
+        entryOffset = physicalOffset;
+        entryMillis = timestampMillis;
+    }
+
+    /**
+     * Indexes a retained message by the entry that makes it visible. A message of a transaction or the schedule was stored
+     * at some time before that entry. A relocated copy has the store time, which may be before its delivery time.
+     */
+    private void retain(Destination destination, NewMessage message, long queueOffset) {
+        if (destination.retention() == null) return;
+        boolean isOwnEntry = message.physicalOffset == entryOffset;
+        long latestMillis = isOwnEntry ? Math.max(entryMillis, message.deliveryTimeMillis) : entryMillis;
+        destination.retention().add(message, queueOffset, isOwnEntry ? latestMillis : 0, latestMillis);
+    }
+
     /** Appends a row. @param queueOffset its place, or {@link #NEXT} */
     void append(NewMessage message, long queueOffset) {
         Destination destination = directory.find(message.destinationId);
@@ -86,6 +110,7 @@ final class Queues {
         long place = lane.logged().append(message.physicalOffset, message.entryBytes, message.tagHash, flags);
         if (mayExpire) expiring.note(lane, place, message.expirationMillis);
         if (message.isVolatile || !destination.hasDurableSubscriptions()) lane.overflowed();
+        retain(destination, message, place);
         uncommitted.appended(lane);
         destination.count(Traffic.Event.IN, 1);
         directory.markChanged(destination);
@@ -105,8 +130,8 @@ final class Queues {
         if (from >= queueOffset) return;
         lane.logged().skipTo(queueOffset);
         emptyPlaces += queueOffset - from;
-        for (Subscription subscription : lane.destination().subscriptions()) {
-            subscription.logged(lane.priority()).settle(from, queueOffset - from);
+        for (Subscription subscription : lane.destination().holders()) {
+            subscription.settle(lane.priority(), from, queueOffset - from);
         }
     }
 
@@ -123,6 +148,7 @@ final class Queues {
             } else {
                 int flags = RowFlags.of(message.isVolatile, true, message.keyHash);
                 lane.addEarly(queueOffset, message.physicalOffset, message.entryBytes, message.tagHash, flags);
+                retain(destination, message, queueOffset);
             }
             directory.markChanged(destination);
         }

@@ -22,7 +22,7 @@ final class RebuiltPlaces {
         long missing = 0;
         for (Destination destination : directory.all()) {
             missing += placeEarly(destination);
-            for (Subscription subscription : destination.subscriptions()) {
+            for (Subscription subscription : destination.holders()) {
                 for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                     Lane lane = destination.lane(priority);
                     long start = lane == null ? 0 : lane.logged().startOffset();
@@ -61,7 +61,7 @@ final class RebuiltPlaces {
 
     private static long settle(Destination destination, int priority, long from, long end) {
         long missing = 0;
-        for (Subscription subscription : destination.subscriptions()) {
+        for (Subscription subscription : destination.holders()) {
             Cursor cursor = subscription.logged(priority);
             missing += cursor.unsettled(from, end);
             cursor.settle(from, end - from);

@@ -13,6 +13,7 @@ import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.OutcomeEntry;
+import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.ScheduleEntry;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.journal.SettlementEntry;
@@ -47,6 +48,7 @@ public final class ShardState implements StateMachine {
     private final Messages messages;
     private final HalfMessages halves;
     private final Forwards forwards;
+    private final Retentions retentions;
     private final Decisions decisions;
     private final MemoryMessages inMemory;
     private final RunTimeSettings settings = new RunTimeSettings();
@@ -71,6 +73,7 @@ public final class ShardState implements StateMachine {
         this.halves = new HalfMessages(messages, outcomes);
         this.forwards = new Forwards(directory, topology, queues, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, messages, cursors, duplicates);
+        this.retentions = new Retentions(directory, topology, queues, large);
         this.inMemory = new MemoryMessages(queues, duplicates);
         this.parts = List.of(
                 epochs,
@@ -78,6 +81,7 @@ public final class ShardState implements StateMachine {
                 duplicates,
                 branches,
                 topology,
+                retentions,
                 settings,
                 settings.access(),
                 schedule,
@@ -102,7 +106,13 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof ShardEntry shard) apply(shard);
         else if (entry instanceof SettingEntry setting) settings.apply(setting);
         else if (entry instanceof OutcomeEntry outcome) outcomes.apply(physicalOffset, outcome);
+        else if (entry instanceof RetentionEntry retention) retentions.apply(retention);
         else throw noRule(entry);
+    }
+
+    @Override
+    public void beforeEntry(long physicalOffset, long timestampMillis) {
+        queues.beforeEntry(physicalOffset, timestampMillis);
     }
 
     private void store(long physicalOffset, int entryBytes, MessageEntry.MessageStored stored) {
@@ -154,7 +164,9 @@ public final class ShardState implements StateMachine {
 
     /** To be called after a rebuild from the log alone: see {@link RebuiltPlaces#settleMissing}. */
     public long settleMissing() {
-        return new RebuiltPlaces(directory, queues).settleMissing();
+        long missing = new RebuiltPlaces(directory, queues).settleMissing();
+        retentions.all().forEach(Retention::recountBytes);
+        return missing;
     }
 
     /** What changed since the last call, as catalog records. */
@@ -205,6 +217,11 @@ public final class ShardState implements StateMachine {
 
     public Collection<Destination> destinations() {
         return directory.all();
+    }
+
+    /** The retention of every destination that has one. */
+    public List<Retention> retentions() {
+        return retentions.all();
     }
 
     public Inventory inventory() {

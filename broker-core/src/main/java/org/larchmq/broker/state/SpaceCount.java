@@ -23,6 +23,7 @@ public final class SpaceCount {
     private final Iterator<Destination> destinations;
     private final Map<Subscription, long[]> bySubscription = new HashMap<>();
     private final Map<Integer, long[]> delayedByDestination = new HashMap<>();
+    private final Map<Destination, long[]> retainedByDestination = new HashMap<>();
     private final List<Holder> holders = new ArrayList<>();
     private final Row row = new Row();
     private Destination destination;
@@ -102,6 +103,10 @@ public final class SpaceCount {
             if (all.get(i).logged(lane.priority()).isSettled(queueOffset)) continue;
             if (size < 0) size = rowBytes(lane, queueOffset);
             add(bySubscription.computeIfAbsent(all.get(i), key -> new long[2]), size);
+        }
+        if (lane.isRetained(queueOffset)) {
+            if (size < 0) size = rowBytes(lane, queueOffset);
+            add(retainedByDestination.computeIfAbsent(destination, key -> new long[2]), size);
         }
         if (size >= 0) add(size, row.physicalOffset());
     }
@@ -195,6 +200,8 @@ public final class SpaceCount {
     public SpaceUsage result() {
         List<Holder> all = new ArrayList<>(holders);
         bySubscription.forEach((subscription, sum) -> all.add(holder(subscription, sum)));
+        retainedByDestination.forEach(
+                (of, sum) -> all.add(new Holder(Kind.RETENTION, "retained messages of " + of, sum[0], sum[1])));
         delayedByDestination.forEach((id, sum) -> {
             Destination of = state.destination(id);
             if (of != null) all.add(new Holder(Kind.DELAYED, "delayed messages of " + of, sum[0], sum[1]));

@@ -22,7 +22,8 @@ public record SpaceUsage(long unsettledBytes, List<Holder> holders) {
         DELAYED,
         TRANSACTION,
         BRANCH,
-        HALF
+        HALF,
+        RETENTION
     }
 
     /**

@@ -11,6 +11,7 @@ import org.larchmq.store.queue.Row;
 final class StandIns {
     private final Directory directory;
     private final Schedule schedule;
+    private final long headMillis;
     private final List<Destination> standIns;
     private final List<Kept> kept = new ArrayList<>();
 
@@ -20,6 +21,7 @@ final class StandIns {
     StandIns(Directory directory, Queues queues, Schedule schedule) {
         this.directory = directory;
         this.schedule = schedule;
+        this.headMillis = queues.entryMillis();
         this.standIns = List.copyOf(directory.all());
         for (Destination standIn : standIns) {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
@@ -47,6 +49,9 @@ final class StandIns {
             if (lane == null || !lane.isWaiting(message.queueOffset)) continue;
             Row row = message.row;
             lane.addEarly(message.queueOffset, row.physicalOffset(), row.sizeBytes(), row.tagHash(), row.flags());
+            if (lane.isRetained(message.queueOffset)) { // its time is known only to the entry
+                real.retention().index(message.priority).addTime(message.queueOffset, 0, headMillis);
+            }
         }
         for (Destination standIn : standIns) {
             Destination real = directory.find(standIn.id());

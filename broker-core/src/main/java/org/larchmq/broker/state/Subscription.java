@@ -12,7 +12,7 @@ public final class Subscription {
     private final Destination destination;
     private final SubscriptionTerms terms;
     private final boolean durable;
-    private final long beganAt;
+    private long beganAt;
     private final Cursor[] logged = new Cursor[Destination.PRIORITIES];
     private final Cursor[] inMemory = new Cursor[Destination.PRIORITIES];
     private Interest<?> interest;
@@ -35,6 +35,27 @@ public final class Subscription {
     /** @param id 0 for one that ends with its consumers */
     static Subscription ofTopic(int id, Destination topic, SubscriptionTerms terms, long beganAt) {
         return new Subscription(id, topic, terms, terms.durable(), beganAt);
+    }
+
+    /** The hidden one that holds a destination's retained messages. */
+    static Subscription ofRetention(int id, Destination destination) {
+        return new Subscription(id, destination, SubscriptionTerms.OF_A_QUEUE, true, 0);
+    }
+
+    /** Whether it is the hidden subscription of a {@link Retention}, which has no messages in memory. */
+    public boolean isRetention() {
+        return destination.retention() != null && destination.retention().subscription() == this;
+    }
+
+    /** After a seek, delayed messages are delivered even if they were sent before the subscription was created. */
+    void acceptEarlierDelayed() {
+        beganAt = 0;
+    }
+
+    /** Settles messages of the log, and keeps the index of a retention current. */
+    void settle(int priority, long from, long count) {
+        if (isRetention()) destination.retention().release(priority, from, from + count);
+        else logged(priority).settle(from, count);
     }
 
     /** What its subscriber asked for; nothing in particular for a queue's. */
@@ -143,6 +164,7 @@ public final class Subscription {
             long logEnd = lane.visibleEnd();
             long memoryEnd = lane.inMemory().endOffset();
             sum += logged[priority] == null ? logEnd : logged[priority].unsettled(logEnd);
+            if (isRetention()) continue;
             sum += inMemory[priority] == null ? memoryEnd : inMemory[priority].unsettled(memoryEnd);
         }
         return sum;

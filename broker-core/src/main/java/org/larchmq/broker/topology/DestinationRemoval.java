@@ -77,6 +77,9 @@ public final class DestinationRemoval {
      * @throws ProtocolException DESTINATION_IN_USE
      */
     void checkEmpty(Destination destination) {
+        if (destination.retention() != null && destination.retention().messages() > 0) {
+            throw inUse(destination, "it has retained messages; delete it with 'larchmq destination delete'");
+        }
         long messages = destination.unsettledMessages() + destination.delayedMessages();
         for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
             Lane lane = destination.lane(priority);

@@ -1,5 +1,6 @@
 package org.larchmq.broker.topology;
 
+import java.util.function.Consumer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -15,6 +16,7 @@ public final class Destinations {
     private final BrokerSettings settings;
     private final ShardState state;
     private final Journal journal;
+    private Consumer<Destination> whenCreated = destination -> {};
 
     public Destinations(BrokerSettings settings, ShardState state, Journal journal) {
         this.settings = settings;
@@ -67,7 +69,13 @@ public final class Destinations {
     private Destination create(DestinationKind kind, String name) {
         int id = state.nextId();
         journal.append(new DestinationCreated(id, kind, name));
+        whenCreated.accept(state.destination(id));
         return state.destination(id);
+    }
+
+    /** @param listener told of each new permanent destination, before its first message */
+    public void onCreated(Consumer<Destination> listener) {
+        whenCreated = listener;
     }
 
     /** Returns a queue that the broker itself sends to, made when it is missing, whatever the limits. */

@@ -127,7 +127,7 @@ public final class CleanStop {
                 Lane lane = destination.lane(priority);
                 if (lane == null) continue;
                 long end = lane.logged().endOffset();
-                for (long at = lane.nextWaiting(lane.volatileLostBelow()); at < end; at = lane.nextWaiting(at + 1)) {
+                for (long at = lane.nextPending(lane.volatileLostBelow()); at < end; at = lane.nextPending(at + 1)) {
                     if (++rows > MOST_ROWS_LOOKED_AT) return true;
                     if (!lane.logged().hasRow(at)) continue;
                     lane.logged().read(at, row);

@@ -202,7 +202,7 @@ public final class FollowerStore {
         boolean isHead = type == ShardEntry.SNAPSHOT_PART.number() && !fromLogAlone;
         String found = isHead ? heads.read(SnapshotPart.decode(new ByteReader(payload.duplicate()))) : null;
         if (found != null && difference == null) difference = "at " + offset + " of the log " + found;
-        replay.read(offset, sizeBytes, type, payload);
+        replay.read(offset, sizeBytes, type, timestampMillis, payload);
     }
 
     /**

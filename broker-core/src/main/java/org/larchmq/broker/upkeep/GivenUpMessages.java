@@ -199,7 +199,7 @@ public final class GivenUpMessages {
             offset = lane.nextWaiting(offset + 1);
         }
         if (!lost.isEmpty()) shard.cycle().schedule();
-        for (Subscription each : lane.destination().subscriptions()) {
+        for (Subscription each : lane.destination().holders()) {
             if (each.isDurable()) Settled.appendTo(shard.journal(), each.id(), lane.priority(), lost);
         }
         settledInLane += lost.offsets();

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Expiry;
+import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.Journal;
@@ -26,6 +27,7 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.log.CommitLog;
+import org.larchmq.store.log.EntryTime;
 import org.larchmq.store.queue.Row;
 
 /**
@@ -42,6 +44,9 @@ final class MessageCopies {
     private ByteBuffer copy = ByteBuffer.allocate(0);
     private LargeMove largeMove;
     private long messages;
+
+    /** The store time of the message that is being copied. */
+    private long storedAtMillis;
 
     /** A message in a queue or topic. */
     private record Waiting(Lane lane, long queueOffset) {}
@@ -86,7 +91,7 @@ final class MessageCopies {
         if (!stillWaits(message)) return;
         lane.logged().read(place, row);
         if (row.physicalOffset() >= end) return;
-        ByteBuffer stored = read(row.physicalOffset(), row.sizeBytes());
+        ByteBuffer stored = readMessage(row.physicalOffset(), row.sizeBytes());
         int at = StoredPayload.messageAt(stored, 0);
         boolean isVolatile = ShardState.isVolatile(row.flags());
         boolean lost = isVolatile && place < lane.volatileLostBelow();
@@ -94,7 +99,7 @@ final class MessageCopies {
                 && !StoredPayload.outlivesExpiration(
                         stored, 0, lane.destination().id())
                 && !dispatcher.expired().areKept(lane.destination());
-        for (Subscription subscription : lane.destination().subscriptions()) {
+        for (Subscription subscription : lane.destination().holders()) {
             // such a one is never handed out (7.9), and might be taken for a younger message at its new place
             boolean older = StoredPayload.wasDelayedBefore(subscription.beganAt(), stored, 0, row.physicalOffset());
             boolean isAvailable = dispatcher.isAvailable(subscription, lane.priority(), place, false);
@@ -105,14 +110,13 @@ final class MessageCopies {
                 stored,
                 at,
                 () -> stillWaits(message),
-                moved -> journal.appendAccepted(
-                        MessageMoved.of(lane.destination().id(), place, isVolatile, moved)));
+                moved -> append(MessageMoved.of(lane.destination().id(), place, isVolatile, moved)));
     }
 
     /** Copies a message that waits for its delivery time. */
     void copy(DelayedPlace message) {
         if (!state.schedule().contains(message)) return;
-        ByteBuffer stored = read(message.physicalOffset(), message.entryBytes());
+        ByteBuffer stored = readMessage(message.physicalOffset(), message.entryBytes());
         int at = StoredPayload.messageAt(stored, 0);
         boolean isVolatile = StoredPayload.isVolatile(stored, 0);
         BooleanSupplier stillWaits = () -> state.schedule().contains(message);
@@ -120,38 +124,46 @@ final class MessageCopies {
                 stored,
                 at,
                 stillWaits,
-                moved -> journal.appendAccepted(
-                        MessageMoved.of(message.destinationId(), ~message.physicalOffset(), isVolatile, moved)));
+                moved ->
+                        append(MessageMoved.of(message.destinationId(), ~message.physicalOffset(), isVolatile, moved)));
     }
 
     /** Copies a message whose half is not decided. */
     void copy(StoredHalf message) {
         if (!state.halves().contains(message)) return;
-        ByteBuffer stored = read(message.physicalOffset(), message.entryBytes());
+        ByteBuffer stored = readMessage(message.physicalOffset(), message.entryBytes());
         HalfTerms half = StoredPayload.half(stored, 0).checked(message.checks(), message.checkAtMillis());
-        journal.appendAccepted(HalfStored.moved(message.physicalOffset(), stored, half));
+        append(HalfStored.moved(message.physicalOffset(), stored, half));
         messages++;
     }
 
     /** Copies a message that waits for its transaction, if that has not ended. */
     void copy(StagedPlace message) {
         if (!state.openTransactions().contains(message)) return;
-        ByteBuffer stored = read(message.physicalOffset(), message.entryBytes());
+        ByteBuffer stored = readMessage(message.physicalOffset(), message.entryBytes());
         int at = StoredPayload.messageAt(stored, 0);
         BooleanSupplier stillWaits = () -> state.openTransactions().contains(message);
         copy(
                 stored,
                 at,
                 stillWaits,
-                moved -> journal.appendAccepted(
-                        StagedMoved.of(message.transactionId(), message.physicalOffset(), moved)));
+                moved -> append(StagedMoved.of(message.transactionId(), message.physicalOffset(), moved)));
     }
 
     // ---- how
 
-    /** A copy from 0 to limit, which stays when something is appended to the log. */
-    private ByteBuffer read(long physicalOffset, int entryBytes) {
+    private void append(Entry copied) {
+        journal.appendCopy(copied, storedAtMillis);
+    }
+
+    private ByteBuffer readMessage(long physicalOffset, int entryBytes) {
         ByteBuffer payload = log.read(physicalOffset, entryBytes);
+        storedAtMillis = EntryTime.millis(payload, payload.position());
+        return copyOf(payload);
+    }
+
+    /** A copy from 0 to limit, which stays when something is appended to the log. */
+    private ByteBuffer copyOf(ByteBuffer payload) {
         if (copy.capacity() < payload.remaining()) copy = ByteBuffer.allocate(payload.remaining());
         return copy.clear().put(payload).flip();
     }
@@ -198,8 +210,8 @@ final class MessageCopies {
         boolean copyPart() {
             boolean waits = stillWaits.getAsBoolean();
             if (waits && parts < LargeBody.parts(stored, at)) {
-                ByteBuffer part =
-                        read(LargeBody.physicalOffset(stored, at, parts), LargeBody.entryBytes(stored, at, parts));
+                ByteBuffer part = copyOf(
+                        log.read(LargeBody.physicalOffset(stored, at, parts), LargeBody.entryBytes(stored, at, parts)));
                 long physicalOffset = journal.appendAccepted(new LargePart(part, 0, part.limit()));
                 LargeBody.movePart(stored, at, parts++, physicalOffset);
                 if (parts == 1) state.logPins().pin(physicalOffset);

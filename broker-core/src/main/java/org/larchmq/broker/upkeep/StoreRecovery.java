@@ -138,7 +138,7 @@ public final class StoreRecovery {
     /** Applies the entries of a log that are visited. */
     static EntryVisitor into(Replay replay) {
         return (physicalOffset, sizeBytes, type, epoch, timestampMillis, payload) ->
-                replay.read(physicalOffset, sizeBytes, type, payload);
+                replay.read(physicalOffset, sizeBytes, type, timestampMillis, payload);
     }
 
     private RecoveryReport read(CommitLog log, Replay replay, long from) {
@@ -146,7 +146,7 @@ public final class StoreRecovery {
         long first = Math.max(from, log.startOffset());
         long end = log.endOfFiles();
         EntryVisitor reporting = (physicalOffset, sizeBytes, type, epoch, timestampMillis, payload) -> {
-            replay.read(physicalOffset, sizeBytes, type, payload);
+            replay.read(physicalOffset, sizeBytes, type, timestampMillis, payload);
             boolean passesMebibyte = physicalOffset >> 20 != (physicalOffset + sizeBytes) >> 20;
             if (passesMebibyte) logs.recovering(physicalOffset - first, end - first);
         };

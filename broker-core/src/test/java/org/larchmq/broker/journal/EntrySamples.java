@@ -2,6 +2,7 @@ package org.larchmq.broker.journal;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.larchmq.broker.journal.BranchEntry.BranchCommitted;
 import org.larchmq.broker.journal.BranchEntry.BranchForgotten;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
@@ -95,6 +96,12 @@ public final class EntrySamples {
                 new SubscriptionCreated(8, 7, new Terms("", "eu", true, false, "a > 1")),
                 new SubscriptionCreated(9, 7, new Terms("client", "eu", false, true, "")),
                 new SubscriptionDeleted(8),
+                new RetentionEntry.RetentionStarted(7, 9, 1L << 41),
+                new RetentionEntry.RetentionStopped(7),
+                new RetentionEntry.RetentionTrimmed(
+                        7, 1L << 41, true, LongStream.range(0, 10).boxed().toList()),
+                new RetentionEntry.SubscriptionRewound(
+                        8, LongStream.range(0, 10).boxed().toList()),
                 new Settled(1, 4, ranges()),
                 new Returned(1, 4, ranges(), true),
                 new Returned(1, 4, ranges(), false),

@@ -7,6 +7,7 @@ import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
@@ -26,6 +27,7 @@ final class FullState {
         RandomHistory history = new RandomHistory(seed, shard);
         for (int step = 0; step < 200; step++) history.step();
         Destination orders = shard.queue("orders");
+        shard.apply(new RetentionEntry.RetentionStarted(orders.id(), shard.state.nextId(), 5));
         shard.apply(new MessageStored().set(orders.id(), 0, 0, false, null, TestState.large(1024)));
         shard.stage(1_000, orders);
         shard.stage(1_001, orders);

@@ -68,10 +68,14 @@ public final class StateText {
     private void destination(String name, Destination destination) {
         text.append(name).append(" id ").append(destination.id()).append('\n');
         List<Subscription> durable = new ArrayList<>();
-        for (Subscription each : destination.subscriptions()) if (each.isDurable()) durable.add(each);
+        for (Subscription each : destination.holders()) if (each.isDurable()) durable.add(each);
         durable.sort(Comparator.comparingInt(Subscription::id));
         for (Subscription subscription : durable) {
             text.append("  subscription ").append(subscription.id());
+            if (subscription.isRetention()) {
+                Retention retention = destination.retention();
+                text.append(" retains " + retention.bytes() + " bytes since " + retention.sinceMillis());
+            }
             if (destination.isTopic()) text.append(' ').append(subscription.terms());
             text.append('\n');
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {

@@ -25,6 +25,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.LoopTuning;
+import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.cluster.group.GroupSettings;
@@ -298,7 +299,10 @@ public final class Configuration {
                 number(SettingKeys.RESERVED, Store.DEFAULT.reservedBytes()),
                 wholeNumber(SettingKeys.CHECKPOINT_INTERVAL),
                 number(SettingKeys.CHECKPOINT_LOG),
-                number(SettingKeys.SCRUB_RATE));
+                number(SettingKeys.SCRUB_RATE),
+                new RetentionLimits(
+                        number(SettingKeys.RETENTION_MAX, RetentionLimits.DEFAULT.maxBytes()),
+                        number(SettingKeys.RETENTION_MAX_MESSAGES, RetentionLimits.DEFAULT.maxMessages())));
     }
 
     private Limits limits() {

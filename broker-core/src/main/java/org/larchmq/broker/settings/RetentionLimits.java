@@ -1,0 +1,25 @@
+package org.larchmq.broker.settings;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Bounds the retained messages of all destinations together.
+ *
+ * @param maxBytes their size in the log; 0 for a quarter of the file system
+ * @param maxMessages their number
+ */
+@NullMarked
+public record RetentionLimits(long maxBytes, long maxMessages) {
+    /** A rebuild from the log needs 24 bytes of heap per relocated message, and the broker needs the rest. */
+    private static final int HEAP_BYTES_PER_MESSAGE = 40;
+
+    public static final RetentionLimits DEFAULT =
+            new RetentionLimits(0, Math.min(50_000_000, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE));
+
+    public RetentionLimits {
+        if (maxBytes < 0) throw new IllegalArgumentException("store.retention.max must not be negative");
+        if (maxMessages < 1) {
+            throw new IllegalArgumentException("store.retention.maxMessages must be at least 1, is " + maxMessages);
+        }
+    }
+}
