@@ -107,6 +107,15 @@ store:
   ## for damage; a disk that is busy or slow is read more slowly. 0 never reads it.
   # scrubRate: 128MiB
 
+  ## Maximum size of the retained messages of all destinations; the largest are trimmed first. They
+  ## take up to twice as much disk space, and are trimmed earlier when a disk fills up. auto or 0 is
+  ## a quarter of the file system.
+  # retentionMax: auto
+
+  ## Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24
+  ## bytes of heap for each. auto is one per 40 bytes of heap, at most 50 million.
+  # retentionMaxMessages: auto
+
 limits:
   ## Encoded size of one message, headers and properties included. Large bodies go in parts and are
   ## never in memory as a whole.

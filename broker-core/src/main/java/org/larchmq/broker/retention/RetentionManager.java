@@ -177,7 +177,7 @@ public final class RetentionManager {
         if (truncated && mayWarn()) {
             LOG.warn(
                     "LMQ140 Retention of {} reaches back only to {}, which is less than its settings ask for. Remedy: free"
-                            + " disk space, or raise store.retention.max or store.retention.maxMessages",
+                            + " disk space, or raise store.retentionMax or store.retentionMaxMessages",
                     destination,
                     Instant.ofEpochMilli(retention.sinceMillis()));
         }

@@ -17,9 +17,9 @@ public record RetentionLimits(long maxBytes, long maxMessages) {
             new RetentionLimits(0, Math.min(50_000_000, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE));
 
     public RetentionLimits {
-        if (maxBytes < 0) throw new IllegalArgumentException("store.retention.max must not be negative");
+        if (maxBytes < 0) throw new IllegalArgumentException("store.retentionMax must not be negative");
         if (maxMessages < 1) {
-            throw new IllegalArgumentException("store.retention.maxMessages must be at least 1, is " + maxMessages);
+            throw new IllegalArgumentException("store.retentionMaxMessages must be at least 1, is " + maxMessages);
         }
     }
 }

@@ -179,13 +179,13 @@ public final class SettingKeys {
                     + " a disk that is busy or slow is read more slowly. 0 never reads it.");
 
     static final SettingKey RETENTION_MAX = auto(
-            "store.retention.max",
+            "store.retentionMax",
             SIZE,
             "or 0 is a quarter of the file system",
             "Maximum size of the retained messages of all destinations; the largest are trimmed first. They take up to"
                     + " twice as much disk space, and are trimmed earlier when a disk fills up.");
     static final SettingKey RETENTION_MAX_MESSAGES = auto(
-            "store.retention.maxMessages",
+            "store.retentionMaxMessages",
             WHOLE_NUMBER,
             "is one per 40 bytes of heap, at most 50 million",
             "Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24 bytes of heap"
