@@ -84,9 +84,7 @@ class IdleConsumersTest {
         }
         done.await();
         for (int i = 0; i < 4; i++) assertThat(shares.get(i)).as("%s", shares).isGreaterThanOrEqualTo(20);
-        assertThat(handledByGroup.values())
-                .hasSize(groups)
-                .allSatisfy(group -> assertThat(group).isSorted());
+        assertGroupsHandled(kind, groups, 200);
     }
 
     @ParameterizedTest
