@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>bom</module>
     <module>wire</module>
     <module>store</module>
     <module>checker</module>
@@ -37,7 +38,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
-    <surefire.jvm.args/>
+    <!-- most tests are too short to repay the optimizing compiler -->
+    <surefire.jvm.args>-XX:TieredStopAtLevel=1</surefire.jvm.args>
+    <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
+    <excludedGroups>integration,soak</excludedGroups>
+    <soak>false</soak>
     <!-- each module has its own -->
     <automatic.module.name>org.larchmq</automatic.module.name>
 
@@ -133,7 +138,7 @@
           <configuration>
             <argLine>-Xmx1g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables><java.awt.headless>true</java.awt.headless></systemPropertyVariables>
+            <systemPropertyVariables><java.awt.headless>true</java.awt.headless><soak>${soak}</soak></systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -158,6 +163,9 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -198,12 +206,69 @@
 
   <profiles>
     <profile>
+      <!-- for ./larchmq: unbinds the test goals, since skipping them would still download the test dependencies -->
+      <id>distribution-only</id>
+      <activation><property><name>distributionOnly</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
+            <executions><execution><id>rules</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- for .ci/run, which provides what the tests tagged "integration" need -->
+      <id>ci</id>
+      <properties><excludedGroups>soak</excludedGroups></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-class-path</id>
+                <phase>package</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <includeScope>compile</includeScope>
+                  <outputFile>${project.build.directory}/classpath.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn -B -Psoak verify: full seed counts and fault matrices, and the tests tagged "soak" -->
+      <id>soak</id>
+      <properties>
+        <excludedGroups>integration</excludedGroups>
+        <soak>true</soak>
+        <surefire.jvm.args/>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -Pservers verify: the resource adapter in real application servers, which Maven fetches (735 MB) -->
       <id>servers</id>
       <modules><module>ra-adapter/servers</module></modules>
     </profile>
     <profile>
-      <!-- mvn -Prelease -DskipTests package: beside each jar one with the sources and one with the Javadoc -->
+      <!-- adds sources and Javadoc jars, and more in server/pom.xml: see docs/internals/releasing.md -->
       <id>release</id>
       <build>
         <plugins>

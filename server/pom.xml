@@ -13,6 +13,7 @@
 
   <properties>
     <automatic.module.name>org.larchmq.server</automatic.module.name>
+    <distribution>${project.build.directory}/larchmq</distribution>
   </properties>
 
   <dependencies>
@@ -50,14 +51,6 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>axe-core</artifactId><version>4.6.3</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -120,7 +113,7 @@
           <execution>
             <!-- so that the samples run without a warning; beside logback on our own class path it would cause one -->
             <id>logging-of-samples</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
@@ -149,6 +142,136 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- what ./larchmq leaves out: the archives, and large test dependencies that the assembly plugin would download -->
+      <id>full-build</id>
+      <activation><property><name>!distributionOnly</name></property></activation>
+      <dependencies>
+        <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
+        <dependency>
+          <groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency><groupId>org.webjars.npm</groupId><artifactId>axe-core</artifactId><version>4.6.3</version><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shell-completion</id>
+                <phase>prepare-package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <mkdir dir="${distribution}/share"/>
+                    <java classname="org.larchmq.server.Main" classpathref="maven.runtime.classpath" fork="true"
+                          failonerror="true" logError="true" output="${distribution}/share/completion.bash">
+                      <arg value="completion"/>
+                    </java>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archives</id>
+                <phase>package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <descriptors><descriptor>src/main/assembly/archives.xml</descriptor></descriptors>
+                  <finalName>larchmq-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <recompressZippedFiles>false</recompressZippedFiles>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputName>larchmq-${project.version}.cdx</outputName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId><artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <id>deb</id>
+                <phase>package</phase>
+                <goals><goal>jdeb</goal></goals>
+                <configuration>
+                  <deb>${project.build.directory}/larchmq-${project.version}.deb</deb>
+                  <controlDir>${basedir}/src/main/deb</controlDir>
+                  <dataSet>
+                    <data>
+                      <type>directory</type><src>${distribution}</src><excludes>bin/**,conf/**,lib/*.jsa*</excludes>
+                      <mapper><type>perm</type><prefix>/opt/larchmq</prefix></mapper>
+                    </data>
+                    <data>
+                      <type>file</type><src>${distribution}/bin/larchmq</src>
+                      <mapper><type>perm</type><prefix>/opt/larchmq/bin</prefix><filemode>755</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>file</type><src>${distribution}/conf/larchmq.yaml</src><conffile>true</conffile>
+                      <mapper><type>perm</type><prefix>/etc/larchmq</prefix><filemode>644</filemode></mapper>
+                    </data>
+                    <data>
+                      <type>file</type><src>${distribution}/share/larchmq.service</src>
+                      <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix><filemode>644</filemode></mapper>
+                    </data>
+                    <data><type>template</type><paths><path>usr/bin</path><path>usr/share/bash-completion/completions</path></paths></data>
+                    <data><type>link</type><linkName>/opt/larchmq/conf</linkName><linkTarget>/etc/larchmq</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/bin/larchmq</linkName><linkTarget>/opt/larchmq/bin/larchmq</linkTarget></data>
+                    <data><type>link</type><linkName>/usr/share/bash-completion/completions/larchmq</linkName><linkTarget>/opt/larchmq/share/completion.bash</linkTarget></data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>checksums</id>
+                <phase>verify</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <checksum algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true">
+                      <fileset dir="${project.build.directory}" includes="larchmq-${project.version}.*" excludes="*.sha256"/>
+                    </checksum>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- mvn -Pconsole verify: the console in a browser; needs chromium and chromedriver on the PATH -->
       <id>console</id>

@@ -17,6 +17,19 @@
       <directory>src/main/dist/compression</directory>
       <outputDirectory>client/compression</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>src/main/dist</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes><include>share/**</include><include>THIRD-PARTY-NOTICES.md</include></includes>
+    </fileSet>
+    <fileSet>
+      <directory>../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>../deploy</directory>
+      <outputDirectory>deploy</outputDirectory>
+    </fileSet>
     <!-- how the servers are set up for the order service -->
     <fileSet>
       <directory>../samples/order-service/servers</directory>
@@ -25,6 +38,9 @@
   </fileSets>
   <files>
     <file><source>../LICENSE</source><outputDirectory>.</outputDirectory></file>
+    <file><source>../README.md</source><outputDirectory>.</outputDirectory></file>
+    <file><source>../CHANGELOG.md</source><outputDirectory>.</outputDirectory></file>
+    <file><source>../SECURITY.md</source><outputDirectory>.</outputDirectory></file>
   </files>
   <dependencySets>
     <!-- the broker and its command line -->
