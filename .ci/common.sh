@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# Functions for .ci/run, .ci/soak and the files in .ci/setup.d.
+
+# Maven itself only compiles and formats; the optimizing compiler would take a CPU from the tests.
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC}
+# Where `release` deploys, and where the checks resolve LarchMQ's artifacts.
+export LARCHMQ_REPOSITORY=file://$PWD/target/repository
+
+as_root() {
+    if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+apt_update() {
+    [ -n "${apt_is_updated:-}" ] || as_root apt-get -qq update
+    apt_is_updated=yes
+}
+
+# Installs the Debian packages that are missing.
+apt_install() {
+    local package missing=()
+    for package in "$@"; do
+        [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+    done
+    [ ${#missing[@]} -gt 0 ] || return 0
+    apt_update
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends "${missing[@]}" >/dev/null || exit 1
+}
+
+# Registers a command to run when the script ends. The last one registered runs first.
+exit_commands=
+on_exit() {
+    exit_commands=$1$'\n'$exit_commands
+}
+trap 'eval "$exit_commands"' EXIT
+
+# Runs a command, and records its duration and whether it failed.
+steps=()
+failed_steps=0
+step() {
+    local began=$SECONDS result=ok
+    echo "==> $*"
+    "$@" || result=FAILED failed_steps=$((failed_steps + 1))
+    steps+=("$(printf '%-6s %5d s  %s' "$result" $((SECONDS - began)) "$*")")
+    [ "$result" = ok ]
+}
+
+# The command of docs/internals/releasing.md, without touching the local Maven repository.
+release() {
+    mvn -B -q -Prelease -DskipTests deploy -DaltDeploymentRepository="releases::$LARCHMQ_REPOSITORY" -Dmaven.install.skip
+}
+
+forget_test_reports() {
+    find . -path '*/target/surefire-reports' -type d -prune -exec rm -rf {} +
+}
+
+# Adds up an attribute of all Surefire reports.
+total() {
+    find . -path '*/target/surefire-reports/TEST-*.xml' -exec sed -n 's/.*<testsuite [^>]* '"$1"'="\([0-9]*\)".*/\1/p' {} + |
+        awk '{ sum += $1 } END { print sum + 0 }'
+}
+
+# Prints the steps and the test counts. Succeeds only when tests ran and nothing failed.
+summarize() {
+    local failed skipped passed
+    failed=$(($(total failures) + $(total errors)))
+    skipped=$(total skipped)
+    passed=$(($(total tests) - failed - skipped))
+    printf '%s\n' "${steps[@]}"
+    echo "$passed passed, $failed failed, $skipped skipped"
+    [ "$failed_steps" -eq 0 ] && [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+}
