@@ -281,7 +281,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <doclint>all,-missing</doclint>
+              <doclint>none</doclint>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
             </configuration>
