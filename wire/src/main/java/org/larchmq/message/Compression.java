@@ -60,7 +60,7 @@ public enum Compression {
 
     /** Finds the algorithm of a name. @throws IllegalArgumentException when there is none */
     public static Compression named(String text) {
-        for (Compression compression : values()) if (compression.text.equals(text)) return compression;
+        for (Compression compression : values()) if (compression.text.equalsIgnoreCase(text)) return compression;
         throw new IllegalArgumentException("'" + text + "' is not a compression; use lz4 or zstd");
     }
 
@@ -79,9 +79,11 @@ public enum Compression {
      * @throws IllegalArgumentException when the text is no set
      */
     public static int set(String text) {
-        if (text.trim().equals(NONE_TEXT)) return NONE;
+        if (TextValues.isKeyword(text, NONE_TEXT)) return NONE;
         int set = NONE;
-        for (String name : text.split(",", -1)) set |= named(name.trim()).number;
+        for (String name : TextValues.list(text)) set |= named(name).number;
+        if (set == NONE)
+            throw new IllegalArgumentException("the list of compression algorithms is empty; use none, lz4 or zstd");
         return set;
     }
 }

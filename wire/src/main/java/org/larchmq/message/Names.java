@@ -61,6 +61,24 @@ public final class Names {
         return name;
     }
 
+    /**
+     * Removes one leading {@code queue://} or {@code topic://}. A destination whose own name starts with such a prefix is
+     * addressed as, for example, {@code queue://queue://orders}.
+     *
+     * @throws ProtocolException INVALID_DESTINATION if the prefix names the other kind of destination
+     */
+    public static String withoutPrefix(String name, boolean isTopic) {
+        String kind = isTopic ? "topic" : "queue";
+        String prefix = isTopic ? "topic://" : "queue://";
+        if (name.startsWith(isTopic ? "queue://" : "topic://")) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION,
+                    "'%s' is not a %s; remove the prefix, or write '%s' for a %s with exactly this name"
+                            .formatted(name, kind, prefix + name, kind));
+        }
+        return name.startsWith(prefix) ? name.substring(prefix.length()) : name;
+    }
+
     /** Whether a name can be encoded. A Java string can have unpaired surrogates, which are no characters. */
     public static boolean isText(String name) {
         for (int i = 0; i < name.length(); i++) {

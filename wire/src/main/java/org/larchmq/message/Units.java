@@ -1,50 +1,99 @@
 package org.larchmq.message;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Reads and writes sizes and durations as text, alike in the broker's file and in a client's URL: whole numbers with a
- * unit. Only 0 needs none.
+ * Parses and formats the sizes and durations of settings, URLs and commands. Units are case-insensitive, and only 0 needs
+ * none.
+ *
+ * <p>Size units are powers of 1024, as in JVM options: {@code 10M}, {@code 10MB}, {@code 10Mi} and {@code 10MiB} are
+ * equal. A duration is ISO 8601 ({@code PT90M}), or numbers with units in descending order ({@code 1.5h}, {@code 1h30min}).
  */
 public final class Units {
     private static final Scale SIZES = new Scale(
             "a size such as 16MiB (B, KiB, MiB, GiB or TiB)",
-            new Unit("B", 1),
-            new Unit("KiB", 1L << 10),
-            new Unit("MiB", 1L << 20),
-            new Unit("GiB", 1L << 30),
-            new Unit("TiB", 1L << 40));
-
+            new Unit("B", 1, "byte", "bytes"),
+            new Unit("KiB", 1L << 10, "k", "kb", "ki"),
+            new Unit("MiB", 1L << 20, "m", "mb", "mi"),
+            new Unit("GiB", 1L << 30, "g", "gb", "gi"),
+            new Unit("TiB", 1L << 40, "t", "tb", "ti"));
     private static final Scale DURATIONS = new Scale(
             "a duration such as 100ms (ms, s, min, h or d)",
-            new Unit("ms", 1),
-            new Unit("s", 1_000),
-            new Unit("min", 60_000),
-            new Unit("h", 3_600_000),
-            new Unit("d", 86_400_000));
+            new Unit("ms", 1, "msec", "millis", "millisecond", "milliseconds"),
+            new Unit("s", 1_000, "sec", "secs", "second", "seconds"),
+            new Unit("min", 60_000, "m", "mins", "minute", "minutes"),
+            new Unit("h", 3_600_000, "hr", "hrs", "hour", "hours"),
+            new Unit("d", 86_400_000, "day", "days"));
 
-    /** A longer word is no unit that was mistyped. */
-    private static final int LONGEST_UNIT = 10;
+    /** Accepted as input only: durations are formatted in days. */
+    private static final Unit WEEK = new Unit("w", 7 * 86_400_000L, "week", "weeks");
+
+    private static final Pattern QUANTITY = Pattern.compile("(\\d{1,30}(?:\\.\\d{1,9})?)\\h*([A-Za-z]{0,12})\\h*");
 
     private Units() {}
 
-    private record Unit(String name, long factor) {}
+    private record Unit(String name, long factor, List<String> aliases) {
+        Unit(String name, long factor, String... aliases) {
+            this(name, factor, List.of(aliases));
+        }
+
+        boolean isNamed(String text) {
+            return name.equalsIgnoreCase(text) || aliases.contains(text.toLowerCase(Locale.ROOT));
+        }
+    }
 
     /** @param units smallest first, each a whole multiple of the one before */
     private record Scale(String expected, List<Unit> units) {
         Scale(String expected, Unit... units) {
             this(expected, List.of(units));
         }
+
+        long factor(String name) {
+            for (Unit unit : units) if (unit.isNamed(name)) return unit.factor;
+            throw invalid(name.isEmpty() ? "has no unit" : "has the unknown unit '" + name + "'");
+        }
+
+        IllegalArgumentException invalid(String problem) {
+            return new IllegalArgumentException(problem + "; it must be " + expected);
+        }
+
+        IllegalArgumentException malformed() {
+            return new IllegalArgumentException("must be " + expected);
+        }
     }
 
     /** Reads a size in bytes. @throws IllegalArgumentException saying what is expected */
     public static long sizeBytes(String text) {
-        return parse(text, SIZES);
+        Matcher quantity = QUANTITY.matcher(text.strip());
+        if (!quantity.matches()) throw SIZES.malformed();
+        if (isPlainZero(quantity.group())) return 0;
+        return roundedUp(scaled(quantity, SIZES.factor(quantity.group(2))));
     }
 
     /** Reads a duration in milliseconds. @throws IllegalArgumentException saying what is expected */
     public static long durationMillis(String text) {
-        return parse(text, DURATIONS);
+        String value = text.strip();
+        if (isPlainZero(value)) return 0;
+        if (value.startsWith("P") || value.startsWith("p")) return isoMillis(value);
+        Matcher quantity = QUANTITY.matcher(value);
+        BigDecimal millis = BigDecimal.ZERO;
+        long previousFactor = Long.MAX_VALUE;
+        do {
+            if (!quantity.lookingAt()) throw DURATIONS.malformed();
+            long factor = durationFactor(quantity.group(2));
+            if (factor >= previousFactor) throw DURATIONS.malformed();
+            previousFactor = factor;
+            millis = millis.add(scaled(quantity, factor));
+            quantity.region(quantity.end(), value.length());
+        } while (quantity.regionStart() < value.length());
+        return roundedUp(millis);
     }
 
     /** Writes a size with the largest unit of which it is a multiple. */
@@ -57,46 +106,35 @@ public final class Units {
         return format(millis, DURATIONS);
     }
 
-    private static long parse(String text, Scale scale) {
-        int digits = leadingDigits(text);
-        int unitAt = text.startsWith(" ", digits) ? digits + 1 : digits;
-        if (digits == 0 || !isUnit(text, unitAt)) throw new IllegalArgumentException("must be " + scale.expected);
-        long number = number(text.substring(0, digits));
-        String name = text.substring(unitAt);
-        if (number == 0 && name.isEmpty()) return 0;
-        if (name.isEmpty()) throw new IllegalArgumentException("has no unit; it must be " + scale.expected);
-        for (Unit unit : scale.units) {
-            if (!unit.name.equals(name)) continue;
-            if (number > Long.MAX_VALUE / unit.factor) throw new IllegalArgumentException("is too large");
-            return number * unit.factor;
-        }
-        String problem = name.equalsIgnoreCase("m")
-                ? "has the unit '" + name + "': min or MiB? It must be "
-                : "has the unknown unit '" + name + "'; it must be ";
-        throw new IllegalArgumentException(problem + scale.expected);
+    private static boolean isPlainZero(String text) {
+        return !text.isEmpty() && text.replace("0", "").isEmpty();
     }
 
-    private static int leadingDigits(String text) {
-        int count = 0;
-        while (count < text.length() && text.charAt(count) >= '0' && text.charAt(count) <= '9') count++;
-        return count;
+    private static long durationFactor(String unit) {
+        // An age limit of six months, read as six minutes, would discard messages.
+        if (unit.equals("M")) throw DURATIONS.invalid("has the ambiguous unit 'M' (minutes or months)");
+        return WEEK.isNamed(unit) ? WEEK.factor : DURATIONS.factor(unit);
     }
 
-    private static boolean isUnit(String text, int from) {
-        int at = from;
-        while (at < text.length() && isLetter(text.charAt(at))) at++;
-        return at == text.length() && at - from <= LONGEST_UNIT;
-    }
-
-    private static boolean isLetter(char c) {
-        return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z';
-    }
-
-    private static long number(String digits) {
+    private static long isoMillis(String text) {
+        if (text.contains("-")) throw DURATIONS.malformed();
         try {
-            return Long.parseLong(digits);
-        } catch (NumberFormatException tooManyDigits) {
-            throw new IllegalArgumentException("is too large");
+            return Duration.parse(text).plusNanos(999_999).toMillis();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw DURATIONS.malformed();
+        }
+    }
+
+    private static BigDecimal scaled(Matcher quantity, long factor) {
+        return new BigDecimal(quantity.group(1)).multiply(BigDecimal.valueOf(factor));
+    }
+
+    /** Rounds up, because 0 disables many settings. */
+    private static long roundedUp(BigDecimal value) {
+        try {
+            return value.setScale(0, RoundingMode.CEILING).longValueExact();
+        } catch (ArithmeticException e) {
+            throw new IllegalArgumentException("is too large", e);
         }
     }
 

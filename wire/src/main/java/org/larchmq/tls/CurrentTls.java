@@ -2,6 +2,7 @@ package org.larchmq.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -30,6 +33,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public final class CurrentTls {
     private static final long LARGEST_FILE_BYTES = 4 << 20;
+    private static final int JKS_MAGIC = 0xFEEDFEED;
     private static final char[] IN_MEMORY = "in memory".toCharArray();
 
     private final TlsFiles files;
@@ -88,9 +92,9 @@ public final class CurrentTls {
             Contents now = new Contents(
                     bytes(files.certificate(), "certificate"),
                     bytes(files.key(), "key"),
-                    password(files.keyPassword(), "key"),
+                    password(files.keyPassword()),
                     bytes(files.trust(), "trusted certificates"),
-                    password(files.trustPassword(), "trusted certificates"));
+                    password(files.trustPassword()));
             if (now.isSame(contents)) return last;
             Identity own = files.certificate() == null ? null : identity(now);
             if (own != null && last != null) checkReplacement(last.certificate(), own.chain[0]);
@@ -151,14 +155,21 @@ public final class CurrentTls {
 
     private List<X509Certificate> trusted(Contents now) throws TlsException {
         try {
-            List<X509Certificate> found = Pem.isPem(now.trust)
-                    ? certificates(now.trust)
-                    : certificatesIn(store(now.trust, now.trustPassword));
+            List<X509Certificate> found = certificates(now.trust);
+            if (found.isEmpty() && !Pem.isPem(now.trust)) found = certificatesIn(trustStore(now));
             if (!found.isEmpty()) return found;
             throw new GeneralSecurityException("has no certificate");
         } catch (GeneralSecurityException | IllegalArgumentException | IOException e) {
             throw unusable(files.trust(), e);
         }
+    }
+
+    /** The certificates of a JKS store, unlike those of most PKCS12 stores, can be read without its password. */
+    private static KeyStore trustStore(Contents now) throws GeneralSecurityException, IOException {
+        boolean isJks =
+                now.trust.length >= Integer.BYTES && ByteBuffer.wrap(now.trust).getInt() == JKS_MAGIC;
+        String password = isJks && now.trustPassword.isEmpty() ? null : now.trustPassword;
+        return store(now.trust, password, "tls.trustPasswordFile on a broker, or trustPassword");
     }
 
     private static List<X509Certificate> certificatesIn(KeyStore store) throws GeneralSecurityException {
@@ -172,17 +183,16 @@ public final class CurrentTls {
     private Identity identity(Contents now) throws TlsException {
         Path at = files.certificate();
         try {
-            if (!Pem.isPem(now.certificate))
-                return identityIn(store(now.certificate, now.keyPassword), now.keyPassword);
             X509Certificate[] chain = certificates(now.certificate).toArray(X509Certificate[]::new);
+            if (chain.length == 0 && !Pem.isPem(now.certificate)) {
+                KeyStore store =
+                        store(now.certificate, now.keyPassword, "tls.keyPasswordFile on a broker, or keyPassword");
+                return identityIn(store, now.keyPassword);
+            }
             if (chain.length == 0) throw new GeneralSecurityException("has no certificate");
             at = files.key() == null ? at : files.key();
             byte[] keyFile = now.key == null ? now.certificate : now.key;
-            for (Pem.Block block : Pem.blocks(keyFile)) {
-                if (!PrivateKeys.isKey(block)) continue;
-                return new Identity(PrivateKeys.read(block, chain[0].getPublicKey(), now.keyPassword), chain);
-            }
-            throw new GeneralSecurityException("has no private key");
+            return new Identity(PrivateKeys.read(keyFile, chain[0].getPublicKey(), now.keyPassword), chain);
         } catch (GeneralSecurityException | IllegalArgumentException | IOException e) {
             throw unusable(at, e);
         }
@@ -190,7 +200,7 @@ public final class CurrentTls {
 
     private static Identity identityIn(KeyStore store, String password) throws GeneralSecurityException {
         for (String alias : Collections.list(store.aliases())) {
-            if (!store.isKeyEntry(alias)) continue;
+            if (!store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) continue;
             PrivateKey key = (PrivateKey) store.getKey(alias, password.toCharArray());
             var chain = Arrays.copyOf(
                     store.getCertificateChain(alias), store.getCertificateChain(alias).length, X509Certificate[].class);
@@ -199,12 +209,20 @@ public final class CurrentTls {
         throw new GeneralSecurityException("is a store without a private key");
     }
 
-    private static KeyStore store(byte[] file, String password) throws GeneralSecurityException, IOException {
+    private static KeyStore store(byte[] file, String password, String passwordSetting)
+            throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
-            store.load(new ByteArrayInputStream(file), password.toCharArray());
+            store.load(
+                    new ByteArrayInputStream(file), password == null ? null : password.toCharArray()); // also reads JKS
         } catch (IOException e) {
-            throw new IOException("is neither PEM text nor a PKCS12 store that the given password opens", e);
+            if (e.getCause() instanceof UnrecoverableKeyException) {
+                throw new IOException(
+                        "is a key store whose password is missing or wrong. Remedy: set " + passwordSetting
+                                + " on a client, or use a PEM file",
+                        e);
+            }
+            throw new IOException("is not in PEM, DER, PKCS12 or JKS format", e);
         }
         return store;
     }
@@ -215,14 +233,28 @@ public final class CurrentTls {
         return store;
     }
 
-    private static List<X509Certificate> certificates(byte[] pem) throws GeneralSecurityException {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+    /** Reads certificates and PKCS#7 bundles in PEM or DER. Returns none for other binary files, such as key stores. */
+    private static List<X509Certificate> certificates(byte[] file) throws GeneralSecurityException {
+        if (!Pem.isPem(file)) return derCertificates(file);
         List<X509Certificate> found = new ArrayList<>();
-        for (Pem.Block block : Pem.blocks(pem)) {
-            if (!block.label().equals("CERTIFICATE")) continue;
-            found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.bytes())));
+        for (Pem.Block block : Pem.blocks(file)) {
+            if (!block.label().equals("CERTIFICATE") && !block.label().equals("PKCS7")) continue;
+            List<X509Certificate> inBlock = derCertificates(block.bytes());
+            if (inBlock.isEmpty()) throw new GeneralSecurityException("has a corrupt " + block.label() + " block");
+            found.addAll(inBlock);
         }
         return found;
+    }
+
+    private static List<X509Certificate> derCertificates(byte[] der) throws CertificateException {
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        try {
+            return factory.generateCertificates(new ByteArrayInputStream(der)).stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (CertificateException otherFormat) {
+            return List.of();
+        }
     }
 
     private static byte[] bytes(Path file, String what) throws TlsException {
@@ -237,16 +269,15 @@ public final class CurrentTls {
         }
     }
 
-    private static String password(Password password, String of) throws TlsException {
+    private static String password(Password password) throws TlsException {
         try {
             return Objects.requireNonNull(password.read());
         } catch (IOException e) {
-            throw new TlsException(
-                    "the file " + e.getMessage() + " for the password of the " + of + " " + unreadable(e), e);
+            throw new TlsException(e.getMessage(), e);
         }
     }
 
-    private static String unreadable(IOException e) {
+    static String unreadable(IOException e) {
         if (e instanceof NoSuchFileException) return "does not exist";
         if (e instanceof AccessDeniedException) return "may not be read by this process";
         return "cannot be read: " + e.getMessage();

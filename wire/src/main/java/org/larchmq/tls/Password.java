@@ -1,8 +1,9 @@
 package org.larchmq.tls;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
+import org.larchmq.message.TextFiles;
 
 /** Finds the password of a key or a store whenever that is read. */
 @FunctionalInterface
@@ -26,7 +27,13 @@ public interface Password {
     record InFile(Path file) implements Password {
         @Override
         public String read() throws IOException {
-            return Files.readString(file).lines().findFirst().orElse("");
+            try {
+                return TextFiles.readUtf8(file).lines().findFirst().orElse("");
+            } catch (CharacterCodingException e) {
+                throw new TlsException("the password file " + file + " is not UTF-8 text. Remedy: save it as UTF-8", e);
+            } catch (IOException e) {
+                throw new TlsException("the password file " + file + " " + CurrentTls.unreadable(e), e);
+            }
         }
     }
 }

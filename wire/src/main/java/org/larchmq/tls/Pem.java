@@ -1,9 +1,13 @@
 package org.larchmq.tls;
 
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.larchmq.message.TextFiles;
 
 /**
  * Cuts PEM text into its blocks (RFC 7468): {@code -----BEGIN label-----}, base64, {@code -----END label-----}. Text between
@@ -13,11 +17,15 @@ final class Pem {
     private static final String BEGIN = "-----BEGIN ";
     private static final String END = "-----END ";
     private static final String DASHES = "-----";
+    private static final Pattern DEK_INFO = Pattern.compile("DEK-Info: *([\\w-]+,(?:\\p{XDigit}{2}){8,16})");
 
     private Pem() {}
 
-    /** @param label what it holds, for example CERTIFICATE */
-    record Block(String label, byte[] bytes) {}
+    /**
+     * @param label what it holds, for example CERTIFICATE
+     * @param dekInfo "cipher,IV" from the header of a traditionally encrypted key; otherwise empty
+     */
+    record Block(String label, String dekInfo, byte[] bytes) {}
 
     static boolean isPem(byte[] file) {
         return text(file).contains(BEGIN);
@@ -34,14 +42,18 @@ final class Pem {
             int bodyAt = labelEnd + DASHES.length();
             int end = text.indexOf(END + label + DASHES, bodyAt);
             if (end < 0) throw new IllegalArgumentException("has a " + label + " without an end: it was cut off");
-            blocks.add(new Block(label, body(label, text.substring(bodyAt, end))));
+            String content = text.substring(bodyAt, end);
+            Matcher header = DEK_INFO.matcher(content);
+            blocks.add(
+                    header.find()
+                            ? new Block(label, header.group(1), body(label, content.substring(header.end())))
+                            : new Block(label, "", body(label, content)));
             at = end;
         }
         return blocks;
     }
 
     private static byte[] body(String label, String base64) {
-        if (base64.indexOf(':') >= 0) return new byte[0]; // headers of the old format, whose keys are refused anyway
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
@@ -50,6 +62,10 @@ final class Pem {
     }
 
     private static String text(byte[] file) {
-        return new String(file, StandardCharsets.ISO_8859_1);
+        try {
+            return TextFiles.decode(file);
+        } catch (CharacterCodingException e) {
+            return new String(file, StandardCharsets.ISO_8859_1); // comments between blocks may be in any encoding
+        }
     }
 }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Names the files that one end of TLS connections has. Each is either text with PEM blocks or a PKCS12 store.
+ * Names the files that one end of TLS connections has. Each is in PEM, DER, PKCS12 or JKS format.
  *
  * @param certificate   own certificate, followed by those that it is signed with; null for none
  * @param key           private key of that certificate; null when the certificate's file has it, too

@@ -39,7 +39,7 @@ class CompressionTest {
         assertEquals(Compression.ALL, Compression.set("zstd, lz4"));
         assertTrue(Compression.LZ4.isIn(Compression.ALL));
         assertFalse(Compression.LZ4.isIn(Compression.set("zstd")));
-        for (String wrong : new String[] {"", "gzip", "none,lz4", "lz4,", "LZ4"}) {
+        for (String wrong : new String[] {"", "gzip", "none,lz4", ",", "LZ4"}) {
             assertThrows(IllegalArgumentException.class, () -> Compression.set(wrong), wrong);
         }
     }

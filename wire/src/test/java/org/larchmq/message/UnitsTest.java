@@ -14,6 +14,12 @@ class UnitsTest {
     @CsvSource({
         "0, 0",
         "1B, 1",
+        "10M, 10485760",
+        "10Mi, 10485760",
+        "10MB, 10485760",
+        "10 mib, 10485760",
+        "64k, 65536",
+        "1.5GiB, 1610612736",
         "4KiB, 4096",
         "16MiB, 16777216",
         "16 MiB, 16777216",
@@ -25,13 +31,30 @@ class UnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "100ms, 100", "10s, 10000", "2 min, 120000", "1h, 3600000", "1d, 86400000"})
+    @CsvSource({
+        "0, 0",
+        "100ms, 100",
+        "10s, 10000",
+        "2 min, 120000",
+        "1h, 3600000",
+        "1d, 86400000",
+        "5m, 300000",
+        "PT5M, 300000",
+        "1.5h, 5400000",
+        "1h30min, 5400000",
+        "1h 30m, 5400000",
+        "P1DT1S, 86401000",
+        "100 MS, 100",
+        "2 weeks, 1209600000",
+        "30 seconds, 30000",
+        "0.1ms, 1"
+    })
     void readsDurations(String text, long millis) {
         assertThat(Units.durationMillis(text)).isEqualTo(millis);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "16", "16mib", "16MB", "16M", "-1B", "1.5GiB", "MiB", "1 2B", " 1B", "1B ", "0x10B"})
+    @ValueSource(strings = {"", "16", "16Mbit", "16min", "-1B", "1,5GiB", "MiB", "1 2B", "0x10B"})
     void refusesWhatIsNoSize(String text) {
         assertThatThrownBy(() -> Units.sizeBytes(text))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -39,7 +62,7 @@ class UnitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "100", "100 MS", "1sec", "1m", "1.5s", "-1s", "s"})
+    @ValueSource(strings = {"", "100", "1h30", "1s1h", "1s 5s", "1,5s", "P1M", "PT-5M", "1MiB", "-1s", "s"})
     void refusesWhatIsNoDuration(String text) {
         assertThatThrownBy(() -> Units.durationMillis(text))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -47,12 +70,8 @@ class UnitsTest {
     }
 
     @Test
-    void asksWhatAnAmbiguousUnitMeans() {
-        for (String text : new String[] {"5m", "5M", "5 m"}) {
-            assertThatThrownBy(() -> Units.durationMillis(text))
-                    .hasMessageContainingAll("min or MiB?", "such as 100ms");
-            assertThatThrownBy(() -> Units.sizeBytes(text)).hasMessageContainingAll("min or MiB?", "such as 16MiB");
-        }
+    void capitalMIsAmbiguousInADuration() {
+        assertThatThrownBy(() -> Units.durationMillis("6M")).hasMessageContaining("minutes or months");
     }
 
     @Test
@@ -84,14 +103,5 @@ class UnitsTest {
         assertThat(Units.duration(90_000)).isEqualTo("90s");
         assertThat(Units.duration(7_200_000)).isEqualTo("2h");
         assertThat(Units.duration(172_800_000)).isEqualTo("2d");
-    }
-
-    @Test
-    void unitsAreWrittenExactlySo() {
-        for (String text : new String[] {"1kib", "1KB", "1k", "1G", "1 gib", "1b"}) {
-            assertThatThrownBy(() -> Units.sizeBytes(text)).as(text).hasMessageContaining("such as 16MiB");
-        }
-        assertThat(Units.sizeBytes("1 KiB")).isEqualTo(1024);
-        assertThat(Units.durationMillis("0")).isZero();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
@@ -56,7 +57,7 @@ class CurrentTlsTest {
         var wrong = new TlsFiles(files.certificate(), key, Password.of("other"), files.trust(), Password.NONE);
         refuses(wrong, key + " cannot be used, it has a key that the given password does not decrypt");
         var none = TlsFiles.of(files.certificate(), key, files.trust());
-        refuses(none, "has an encrypted key, and no password is given for it. Remedy: give one");
+        refuses(none, "has an encrypted key, but no password is set. Remedy: set tls.keyPasswordFile");
     }
 
     @Test
@@ -78,7 +79,40 @@ class CurrentTlsTest {
         assertThat(exchange(context, context)).isEqualTo("TLSv1.3");
         refuses(
                 new TlsFiles(store, null, Password.of("no"), null, Password.NONE),
-                store + " cannot be used, it is neither PEM text nor a PKCS12 store that the given password opens");
+                store + " cannot be used, it is a key store whose password is missing or wrong");
+    }
+
+    @Test
+    void sec1KeyDerCertificateAndJksTrustStoreMakeAConnection() throws Exception {
+        var certificate = new CurrentTls(files).read().certificate();
+        Path der = Files.write(directory.resolve("certificate.der"), certificate.getEncoded());
+        Path key = Files.writeString(
+                directory.resolve("key.pem"),
+                pem("EC PRIVATE KEY", Der.parse(keyBytes()).child(2).content()));
+        KeyStore jks = KeyStore.getInstance("JKS");
+        jks.load(null, null);
+        jks.setCertificateEntry("ca", certificate);
+        Path trust = directory.resolve("trust.jks");
+        try (var out = Files.newOutputStream(trust)) {
+            jks.store(out, "pw".toCharArray());
+        }
+        for (Password password : List.of(Password.NONE, Password.of("pw"))) {
+            SSLContext context = new CurrentTls(new TlsFiles(der, key, Password.NONE, trust, password))
+                    .read()
+                    .context();
+            assertThat(exchange(context, context)).isEqualTo("TLSv1.3");
+        }
+        refuses(new TlsFiles(der, key, Password.NONE, trust, Password.of("other")), "tls.trustPasswordFile");
+    }
+
+    @Test
+    void passwordFileMayHaveAByteOrderMarkButMustBeUtf8() throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), (char) 0xFEFF + "pw\r\n");
+        assertThat(Password.inFile(file).read()).isEqualTo("pw");
+        Files.writeString(file, "pw", StandardCharsets.UTF_16);
+        refuses(
+                new TlsFiles(files.certificate(), files.key(), Password.inFile(file), null, Password.NONE),
+                file + " is not UTF-8");
     }
 
     @Test
@@ -130,13 +164,15 @@ class CurrentTlsTest {
         Path other = directory.resolve("other.pem");
         KeyPair foreign = KeyPairGenerator.getInstance("EC").generateKeyPair();
         Files.writeString(other, pem("PRIVATE KEY", foreign.getPrivate().getEncoded()));
-        refuses(TlsFiles.of(certificate, other, null), other + " cannot be used, it has a key that belongs to another");
+        refuses(
+                TlsFiles.of(certificate, other, null),
+                other + " cannot be used, it has a key that does not match the first certificate");
 
         Files.writeString(other, pem("RSA PRIVATE KEY", new byte[] {1}));
-        refuses(TlsFiles.of(certificate, other, null), "old format RSA PRIVATE KEY", "openssl pkcs8 -topk8");
+        refuses(TlsFiles.of(certificate, other, null), "has no valid private key");
 
         Files.writeString(other, "Proc-Type: 4,ENCRYPTED\n" + pem("EC PRIVATE KEY", new byte[] {1}));
-        refuses(TlsFiles.of(certificate, other, null), "old format EC PRIVATE KEY");
+        refuses(TlsFiles.of(certificate, other, null), "has no valid private key");
 
         refuses(TlsFiles.of(certificate, certificate, null), "has no private key");
         refuses(TlsFiles.of(files.key(), files.key(), null), "has no certificate");
@@ -186,7 +222,7 @@ class CurrentTlsTest {
     }
 
     /** Returns the version that two ends agree on. */
-    private static String exchange(SSLContext server, SSLContext client) throws Exception {
+    static String exchange(SSLContext server, SSLContext client) throws Exception {
         InetAddress here = InetAddress.getLoopbackAddress();
         try (var listener = (SSLServerSocket) server.getServerSocketFactory().createServerSocket(0, 1, here)) {
             var received = CompletableFuture.supplyAsync(() -> {

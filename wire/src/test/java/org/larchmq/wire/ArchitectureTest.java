@@ -22,8 +22,15 @@ class ArchitectureTest {
 
     /** Clients without TLS need nothing of it, and it knows no frames. */
     @Test
-    void tlsDependsOnTheJdkOnly() {
-        mayUse("org.larchmq.tls", "org.larchmq.tls", "java..", "org.jspecify..", "javax.net.ssl", "javax.crypto..");
+    void tlsDependsOnNoFramesAndNoLibrary() {
+        mayUse(
+                "org.larchmq.tls",
+                "org.larchmq.tls",
+                "org.larchmq.message",
+                "java..",
+                "org.jspecify..",
+                "javax.net.ssl",
+                "javax.crypto..");
     }
 
     @Test
