@@ -51,10 +51,10 @@ public class LarchObjectFactory implements ObjectFactory {
         String type = reference.getClassName();
         if (isFactory(type)) return factory(reference, type);
         if (type.equals(LarchQueue.class.getName()) || type.equals(API + "Queue")) {
-            return new LarchQueue(physicalName(reference));
+            return new LarchQueue(physicalName(reference, false));
         }
         if (type.equals(LarchTopic.class.getName()) || type.equals(API + "Topic")) {
-            return new LarchTopic(physicalName(reference));
+            return new LarchTopic(physicalName(reference, true));
         }
         return null;
     }
@@ -94,7 +94,7 @@ public class LarchObjectFactory implements ObjectFactory {
         }
     }
 
-    private static String physicalName(Reference reference) throws NamingException {
+    private static String physicalName(Reference reference, boolean isTopic) throws NamingException {
         Map<String, String> texts = texts(reference);
         String name = texts.getOrDefault(LarchDestination.PHYSICAL_NAME, texts.get(ADDRESS));
         if (name == null) {
@@ -104,7 +104,8 @@ public class LarchObjectFactory implements ObjectFactory {
                     null);
         }
         try {
-            return Names.checkName(name);
+            Names.checkName(Names.withoutPrefix(name, isTopic));
+            return name;
         } catch (ProtocolException e) {
             throw wrong(
                     reference.getClassName(), "address '" + LarchDestination.PHYSICAL_NAME + "': " + e.getMessage(), e);

@@ -68,7 +68,12 @@ public record Login(String url, String user, String password) implements Seriali
 
     /** Returns the URL for logs and errors: without its options and user, where passwords may be. */
     public String address() {
-        return url == null ? null : url.replaceFirst("(?s)[?;].*", "").replaceFirst("//.*@", "//");
+        if (url == null) return null;
+        try {
+            return new LarchConnectionFactory(url).getUri().replaceFirst("\\?.*", "");
+        } catch (IllegalArgumentException wrongUrl) {
+            return "(invalid URL)";
+        }
     }
 
     /** Does not show the password. */

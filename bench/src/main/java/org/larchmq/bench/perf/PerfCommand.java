@@ -155,7 +155,7 @@ public final class PerfCommand implements Callable<Integer> {
                                 out.flush();
                             });
         } catch (JMSException e) {
-            spec.commandLine().getErr().println("perf: " + e.getMessage() + " (" + url + ")");
+            spec.commandLine().getErr().println("perf: " + e.getMessage());
             return 1;
         }
         out.print(result.table());

@@ -7,6 +7,8 @@ import javax.naming.Reference;
 import javax.naming.Referenceable;
 import javax.naming.StringRefAddr;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
 
 /**
  * A queue or topic. Two are equal when kind and name are. Immutable. Can be stored in a directory by value, since it is
@@ -29,6 +31,14 @@ public abstract class LarchDestination implements Destination, Serializable, Ref
         this.name = Objects.requireNonNull(name, "name");
     }
 
+    static String withoutPrefix(String name, boolean isTopic) {
+        try {
+            return Names.withoutPrefix(Objects.requireNonNull(name, "name"), isTopic);
+        } catch (ProtocolException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
     /** Returns a destination that a message refers to. A temporary one cannot be deleted through it. */
     public static LarchDestination of(DestinationKind kind, String name) {
         return of(kind, name, null);
@@ -37,8 +47,8 @@ public abstract class LarchDestination implements Destination, Serializable, Ref
     /** @param owner deletes the destination if it is a temporary one; null when it was made by another connection */
     public static LarchDestination of(DestinationKind kind, String name, TemporaryOwner owner) {
         return switch (kind) {
-            case QUEUE -> new LarchQueue(name);
-            case TOPIC -> new LarchTopic(name);
+            case QUEUE -> new LarchQueue(kind, name);
+            case TOPIC -> new LarchTopic(kind, name);
             case TEMPORARY_QUEUE -> new LarchTemporaryQueue(name, owner);
             case TEMPORARY_TOPIC -> new LarchTemporaryTopic(name, owner);
         };
@@ -61,7 +71,8 @@ public abstract class LarchDestination implements Destination, Serializable, Ref
 
     @Override
     public Reference getReference() {
-        return new Reference(getClass().getName(), new StringRefAddr(PHYSICAL_NAME, name), OBJECT_FACTORY, null);
+        String address = name.contains("://") ? toString() : name;
+        return new Reference(getClass().getName(), new StringRefAddr(PHYSICAL_NAME, address), OBJECT_FACTORY, null);
     }
 
     @Override

@@ -7,8 +7,16 @@ import org.larchmq.message.DestinationKind;
 public final class LarchQueue extends LarchDestination implements Queue {
     private static final long serialVersionUID = 1;
 
+    /**
+     * @param name with or without the prefix {@code queue://}
+     * @throws IllegalArgumentException if it starts with {@code topic://}
+     */
     public LarchQueue(String name) {
-        super(DestinationKind.QUEUE, name);
+        this(DestinationKind.QUEUE, withoutPrefix(name, false));
+    }
+
+    LarchQueue(DestinationKind kind, String exactName) {
+        super(kind, exactName);
     }
 
     @Override

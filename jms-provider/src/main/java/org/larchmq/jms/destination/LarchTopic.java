@@ -7,8 +7,16 @@ import org.larchmq.message.DestinationKind;
 public final class LarchTopic extends LarchDestination implements Topic {
     private static final long serialVersionUID = 1;
 
+    /**
+     * @param name with or without the prefix {@code topic://}
+     * @throws IllegalArgumentException if it starts with {@code queue://}
+     */
     public LarchTopic(String name) {
-        super(DestinationKind.TOPIC, name);
+        this(DestinationKind.TOPIC, withoutPrefix(name, true));
+    }
+
+    LarchTopic(DestinationKind kind, String exactName) {
+        super(kind, exactName);
     }
 
     @Override

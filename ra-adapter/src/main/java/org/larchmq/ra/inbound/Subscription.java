@@ -40,7 +40,7 @@ public record Subscription(
 
     /** @throws NamingException when there is nothing of this name, or something else than a destination of this type */
     Destination destination() throws NamingException {
-        if (lookup == null) return isTopic() ? new LarchTopic(name) : new LarchQueue(name);
+        if (lookup == null) return named();
         Object found = lookup.find();
         if (type.isInstance(found)) return type.cast(found);
         if (found instanceof Destination) {
@@ -49,6 +49,14 @@ public record Subscription(
         }
         throw new NamingException("destinationLookup=" + lookup + " leads to a "
                 + (found == null ? null : found.getClass().getName()) + " and not to a queue or topic");
+    }
+
+    private Destination named() throws NamingException {
+        try {
+            return isTopic() ? new LarchTopic(name) : new LarchQueue(name);
+        } catch (IllegalArgumentException e) {
+            throw new NamingException("destination contradicts destinationType: " + e.getMessage());
+        }
     }
 
     private boolean isTopic() {

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.naming.ConfigurationException;
 import javax.naming.Context;
 import javax.naming.NamingException;
@@ -18,6 +17,7 @@ import org.larchmq.jms.internal.options.Nearest;
 import org.larchmq.jms.internal.options.Option;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.TextValues;
 
 /**
  * Reads the names that a JNDI environment binds. The Javadoc of {@code LarchInitialContextFactory} lists the properties
@@ -36,7 +36,10 @@ public final class JndiBindings {
     private static final String XA_NAME = "XAConnectionFactory";
 
     /** Names the wanted interface in a URI of Artemis. Factories of this provider implement all of them. */
-    private static final Pattern TYPE = Pattern.compile("([?&])type=([^&]*)(&|$)");
+    private static final Pattern TYPE = Pattern.compile("([?&;])type=(\\w*)([&;]|$)");
+
+    /** A byte-order mark ends up in the first key of a properties file, which JNDI decodes as ISO 8859-1. */
+    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\\xEF\\xBB\\xBF|\\x{FEFF})");
 
     private static final List<String> TYPES =
             List.of("CF", "QUEUE_CF", "TOPIC_CF", "XA_CF", "QUEUE_XA_CF", "TOPIC_XA_CF");
@@ -55,7 +58,8 @@ public final class JndiBindings {
         this.factories = factories;
         for (Map.Entry<?, ?> entry : environment.entrySet()) {
             if (entry.getKey() instanceof String key && entry.getValue() instanceof String value) {
-                this.environment.put(key, value.trim());
+                String name = BYTE_ORDER_MARK.matcher(key).replaceFirst("");
+                if (name.equals(key) || !environment.containsKey(name)) this.environment.put(name, value.trim());
             }
         }
     }
@@ -107,8 +111,8 @@ public final class JndiBindings {
 
     private void bindNamedFactories() throws NamingException {
         String names = environment.getOrDefault(FACTORY_NAMES, "");
-        for (String name : Stream.of(names.split(",")).map(String::trim).toList()) {
-            if (!name.isEmpty()) put(FACTORY_NAMES, name, make(named(name)));
+        for (String name : TextValues.list(names)) {
+            put(FACTORY_NAMES, name, make(named(name)));
         }
     }
 
@@ -199,7 +203,8 @@ public final class JndiBindings {
 
     private static String physicalName(String key, String value) throws NamingException {
         try {
-            return Names.checkName(value);
+            Names.checkName(Names.withoutPrefix(value, key.startsWith(TOPIC)));
+            return value;
         } catch (ProtocolException e) {
             throw wrong(key, e.getMessage(), e);
         }

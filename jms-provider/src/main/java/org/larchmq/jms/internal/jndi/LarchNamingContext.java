@@ -50,7 +50,9 @@ public final class LarchNamingContext implements Context {
 
     private static String physicalName(String name, String prefix) throws NamingException {
         try {
-            return Names.checkName(name.substring(prefix.length()));
+            String physical = name.substring(prefix.length());
+            Names.checkName(Names.withoutPrefix(physical, prefix.equals(DYNAMIC_TOPICS)));
+            return physical;
         } catch (ProtocolException e) {
             NamingException wrong = new InvalidNameException("'" + name + "': " + e.getMessage());
             wrong.setRootCause(e);

@@ -1,10 +1,9 @@
 package org.larchmq.jms.internal.message;
 
 import jakarta.jms.JMSException;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.message.Instants;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.Utf8;
 
@@ -31,6 +30,9 @@ public final class ExtensionProperties {
     /** Under this name, what {@code createMessage()} returns has the session that it was made in. */
     public static final String SESSION = "JMS_LARCH_SESSION";
 
+    /** The Artemis name of {@link #DELIVER_AT}. */
+    static final String ARTEMIS_DELIVER_AT = "_AMQ_SCHED_DELIVERY";
+
     private static final String DEDUPLICATION_ID = "JMS_LARCH_DEDUP_ID";
     private static final int MAX_BYTES = 256;
     private static final int MAX_KEYS = 16;
@@ -39,12 +41,13 @@ public final class ExtensionProperties {
 
     /** @throws jakarta.jms.MessageFormatException when the property is one of these and its value is not allowed */
     static void check(String name, Object value) throws JMSException {
-        if (value == null || !name.startsWith("JMS")) return;
+        if (value == null || !(name.startsWith("JMS") || name.startsWith("_AMQ") || name.startsWith("AMQ_"))) return;
         switch (name) {
             case GROUP_ID -> checkLength(name, value.toString()); // portable code may set a number
             case TAG -> checkText(name, value);
             case KEYS -> checkKeys(value);
-            case DELIVER_AT -> deliverAtMillis(value);
+            case DELIVER_AT, ARTEMIS_DELIVER_AT -> deliverAtMillis(name, value);
+            case "AMQ_SCHEDULED_DELAY", "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
             case DEDUPLICATION_ID ->
                 throw JmsErrors.messageFormat(
                         name + " is not supported yet; let the consumer recognise repeated messages");
@@ -52,6 +55,12 @@ public final class ExtensionProperties {
                 throw JmsErrors.messageFormat("property " + name + " is reserved and cannot be set");
             default -> {} // also what the provider sets on delivery, because applications copy it
         }
+    }
+
+    /** Ignoring the scheduler properties of ActiveMQ Classic would deliver the message early. */
+    private static void checkNotScheduled(String name, Object value) throws JMSException {
+        if (value.toString().matches("0?")) return;
+        throw JmsErrors.messageFormat(name + " is not supported; use setDeliveryDelay or " + DELIVER_AT);
     }
 
     private static void checkText(String name, Object value) throws JMSException {
@@ -87,16 +96,12 @@ public final class ExtensionProperties {
      * Returns a value of {@link #DELIVER_AT} in milliseconds since 1970. An instant before 1970 is 0, and one too far
      * away for a long is the end of time.
      */
-    static long deliverAtMillis(Object value) throws JMSException {
+    static long deliverAtMillis(String name, Object value) throws JMSException {
         if (value instanceof Long || value instanceof Integer) return Math.max(0, ((Number) value).longValue());
-        if (value instanceof String text) {
-            try {
-                return isNumber(text) ? saturated(text) : millis(instant(text));
-            } catch (DateTimeException e) {
-                throw JmsErrors.withCause(notATime(value), e);
-            }
-        }
-        throw notATime(value);
+        if (!(value instanceof String text)) throw notATime(name, value);
+        return isNumber(text)
+                ? saturated(text)
+                : millis(Instants.withOffset(text).orElseThrow(() -> notATime(name, value)));
     }
 
     private static boolean isNumber(String text) {
@@ -112,10 +117,6 @@ public final class ExtensionProperties {
         }
     }
 
-    private static Instant instant(String text) {
-        return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text, Instant::from);
-    }
-
     /** Returns an instant in milliseconds since 1970, as near as a long from 0 on can have it. */
     public static long millis(Instant instant) {
         if (instant.isBefore(Instant.EPOCH)) return 0;
@@ -126,8 +127,8 @@ public final class ExtensionProperties {
         }
     }
 
-    private static JMSException notATime(Object value) {
-        return JmsErrors.messageFormat(DELIVER_AT + " is '" + value + "'; write milliseconds since 1970, or a date and"
+    private static JMSException notATime(String name, Object value) {
+        return JmsErrors.messageFormat(name + " is '" + value + "'; write milliseconds since 1970, or a date and"
                 + " time with its offset, for example 2030-12-24T18:00:00Z");
     }
 }

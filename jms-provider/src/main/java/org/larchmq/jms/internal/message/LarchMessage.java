@@ -231,8 +231,13 @@ public class LarchMessage extends MessageHeaders {
     /** The earliest time of delivery that the message itself asks for, in milliseconds since 1970; 0 for none. */
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
-        Object value = property(ExtensionProperties.DELIVER_AT);
-        return value == null ? 0 : Math.max(1, ExtensionProperties.deliverAtMillis(value));
+        String name = ExtensionProperties.DELIVER_AT;
+        Object value = property(name);
+        if (value == null) {
+            name = ExtensionProperties.ARTEMIS_DELIVER_AT;
+            value = property(name);
+        }
+        return value == null ? 0 : Math.max(1, ExtensionProperties.deliverAtMillis(name, value));
     }
 
     final Object property(String name) {

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.larchmq.message.Compression;
+import org.larchmq.message.TextValues;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
@@ -32,10 +32,11 @@ public final class ClientOptions {
         this.sslSocketFactory = sslSocketFactory;
     }
 
-    /** @throws IllegalArgumentException naming the option, its value and the allowed ones */
+    /** Null unsets the option. @throws IllegalArgumentException naming the option, its value and the allowed ones */
     public ClientOptions with(Option option, String text) {
         EnumMap<Option, Object> changed = new EnumMap<>(set);
-        changed.put(option, option.parse(text));
+        if (text == null) changed.remove(option);
+        else changed.put(option, option.parse(text));
         return new ClientOptions(changed, sslSocketFactory);
     }
 
@@ -231,10 +232,7 @@ public final class ClientOptions {
     }
 
     public List<String> trustedPackages() {
-        return Stream.of(((String) value(Option.TRUSTED_PACKAGES)).split(","))
-                .map(String::trim)
-                .filter(name -> !name.isEmpty())
-                .collect(Collectors.toUnmodifiableList());
+        return TextValues.list(text(Option.TRUSTED_PACKAGES));
     }
 
     private int number(Option option) {
@@ -282,7 +280,7 @@ public final class ClientOptions {
     private static String percentEncoded(String value) {
         StringBuilder encoded = new StringBuilder();
         for (byte b : value.getBytes(StandardCharsets.UTF_8)) {
-            if (b > ' ' && b < 0x7F && "%&#()".indexOf(b) < 0) encoded.append((char) b);
+            if (b > ' ' && b < 0x7F && "%&;#()".indexOf(b) < 0) encoded.append((char) b);
             else encoded.append(String.format("%%%02X", b));
         }
         return encoded.toString();

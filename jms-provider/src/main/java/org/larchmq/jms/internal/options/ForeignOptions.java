@@ -39,7 +39,7 @@ final class ForeignOptions {
                 "write prefetch=1000, which is valid for every consumer of the connection; for queues and topics that"
                         + " need different numbers, use two connections");
         ANSWERS.put(
-                "jms.redeliveryPolicy.*", "the broker decides: redelivery.maxDeliveries and redelivery.delay there");
+                "jms.redeliveryPolicy.*", "the broker decides: redelivery.maxDeliveries and redelivery.delays there");
         for (String async : new String[] {
             "jms.useAsyncSend",
             "jms.alwaysSyncSend",
@@ -55,7 +55,7 @@ final class ForeignOptions {
                             + " PERSISTENT ones with a CompletionListener");
         }
         ANSWERS.put("jms.optimizeAcknowledge", "write autoAckWindow, or use DUPS_OK_ACKNOWLEDGE");
-        ANSWERS.put("ha", "write failover:(tcp://a,tcp://b) for a connection that is restored when it is lost");
+
         ANSWERS.put("wireFormat.maxInactivityDuration", HEARTBEAT);
         ANSWERS.put("connectionTTL", HEARTBEAT);
         ANSWERS.put("clientFailureCheckPeriod", HEARTBEAT);

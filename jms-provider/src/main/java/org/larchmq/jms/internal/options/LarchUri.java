@@ -1,11 +1,7 @@
 package org.larchmq.jms.internal.options;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.larchmq.wire.Protocol;
 
@@ -85,11 +81,33 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
                     "the broker URI is null; write " + SCHEME + "localhost:" + Protocol.DEFAULT_PORT);
         }
         try {
-            return parseUnnamed(text.trim());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "broker URI '" + Misread.withoutPassword(text.trim()) + "': " + e.getMessage(), e);
+            return parseUnnamed(text.trim()).withImpliedFailover();
+        } catch (IllegalArgumentException mayQuotePassword) {
+            String redacted = withoutPassword(text.trim());
+            throw new IllegalArgumentException("broker URI '" + redacted + "': " + problemOf(redacted));
         }
+    }
+
+    /** Diagnoses the redacted URI in place of the original, so that no message can quote a password. */
+    private static String problemOf(String redacted) {
+        try {
+            parseUnnamed(redacted);
+            return Misread.IN_MASKED_PART;
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** Applies Artemis semantics to a single broker: each kind of retry is enabled by its own option. */
+    private LarchUri withImpliedFailover() {
+        boolean reconnects = options.isSet(Option.MAX_RECONNECT_ATTEMPTS) && options.maxReconnectAttempts() != 0;
+        boolean retriesAtStartup =
+                options.isSet(Option.STARTUP_MAX_RECONNECT_ATTEMPTS) && options.startupMaxReconnectAttempts() != 0;
+        if (failover || !(reconnects || retriesAtStartup)) return this;
+        ClientOptions implied = options;
+        if (!reconnects) implied = implied.with(Option.MAX_RECONNECT_ATTEMPTS, "0");
+        if (!retriesAtStartup) implied = implied.with(Option.STARTUP_MAX_RECONNECT_ATTEMPTS, "0");
+        return new LarchUri(brokers, true, implied);
     }
 
     private static LarchUri parseUnnamed(String text) {
@@ -109,7 +127,7 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
         int hostAt = Math.max(at + 1, SCHEME.length());
         String where = text.substring(hostAt, end);
         ClientOptions options = ClientOptions.DEFAULTS;
-        if (question >= 0) options = options.with(options(text, question + 1));
+        if (question >= 0) options = options.with(UriQuery.parse(text, question + 1));
         if (isTls) options = options.merged(ClientOptions.DEFAULTS.with(Option.TLS, "true"));
         if (at >= SCHEME.length()) options = options.merged(credentials(text, at));
         int usualPort = options.tls() ? Protocol.DEFAULT_TLS_PORT : Protocol.DEFAULT_PORT;
@@ -118,6 +136,7 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
 
     /** @param from position of the text in the URI */
     private static Address address(String text, int from, int usualPort) {
+        if (text.indexOf('=') >= 0) throw new IllegalArgumentException("write '?' between the address and its options");
         int bracket = text.indexOf(']');
         if (text.startsWith("[") && bracket < 0) {
             throw new IllegalArgumentException("'[' at character " + (from + 1) + " is not closed");
@@ -139,9 +158,10 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
         boolean hasPassword = colon >= 0 && colon < at;
         int userEnd = hasPassword ? colon : at;
         ClientOptions user =
-                ClientOptions.DEFAULTS.with(Option.USER, percentDecoded(text.substring(from, userEnd), from));
+                ClientOptions.DEFAULTS.with(Option.USER, UriQuery.percentDecoded(text.substring(from, userEnd), from));
+        UriQuery.checkHasNoPassword(Option.USER.key(), user.user());
         if (!hasPassword) return user;
-        return user.with(Option.PASSWORD, percentDecoded(text.substring(colon + 1, at), colon + 1));
+        return user.with(Option.PASSWORD, UriQuery.percentDecoded(text.substring(colon + 1, at), colon + 1));
     }
 
     /** Reads {@code failover:(uri,uri)?options}. The parentheses are optional when no broker has options of its own. */
@@ -162,7 +182,7 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
             throw new IllegalArgumentException("only '?' and options can follow the ')' at character " + (end + 1));
         }
         ClientOptions options = ClientOptions.DEFAULTS;
-        if (question < text.length()) options = options.with(options(text, question + 1));
+        if (question < text.length()) options = options.with(UriQuery.parse(text, question + 1));
         List<Address> brokers = new ArrayList<>();
         checkMembers(text, inside, end);
         Boolean areTls = null;
@@ -209,7 +229,7 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
         if (host.isEmpty()) throw new IllegalArgumentException("the host is missing at character " + (from + 1));
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
-            if (Character.isWhitespace(c) || Character.isISOControl(c) || "@/#\\".indexOf(c) >= 0) {
+            if (Character.isWhitespace(c) || Character.isISOControl(c) || "@/#\\;&=".indexOf(c) >= 0) {
                 throw new IllegalArgumentException(
                         "'" + c + "' at character " + (from + i + 1) + " cannot be in a host name");
             }
@@ -231,55 +251,16 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
         return port;
     }
 
-    private static Map<String, String> options(String text, int from) {
-        Map<String, String> options = new LinkedHashMap<>();
-        int at = from;
-        while (at < text.length()) {
-            int end = text.indexOf('&', at);
-            if (end < 0) end = text.length();
-            int equals = text.indexOf('=', at);
-            if (equals < 0 || equals >= end) {
-                throw new IllegalArgumentException("option '" + text.substring(at, end) + "' at character " + (at + 1)
-                        + " has no value; write option=value");
-            }
-            String key =
-                    Option.named(percentDecoded(text.substring(at, equals), at)).key();
-            if (options.put(key, percentDecoded(text.substring(equals + 1, end), equals + 1)) != null) {
-                throw new IllegalArgumentException("option '" + key + "' stands there twice");
-            }
-            at = end + 1;
-        }
-        return options;
-    }
-
-    private static String percentDecoded(String text, int offset) {
-        if (text.indexOf('%') < 0) return text;
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        byte[] raw = text.getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < raw.length; i++) {
-            if (raw[i] != '%') {
-                bytes.write(raw[i]);
-                continue;
-            }
-            int high = i + 2 < raw.length ? Character.digit(raw[i + 1], 16) : -1;
-            int low = i + 2 < raw.length ? Character.digit(raw[i + 2], 16) : -1;
-            if (high < 0 || low < 0) {
-                throw new IllegalArgumentException(
-                        "'%' at character " + (offset + i + 1) + " is not followed by two hexadecimal digits");
-            }
-            bytes.write(high << 4 | low);
-            i += 2;
-        }
-        return bytes.toString(StandardCharsets.UTF_8);
-    }
-
     /** Returns the text of a URI, which may be wrong, without its password, for logs and errors. */
     public static String withoutPassword(String text) {
-        return Misread.withoutPassword(text);
+        return UriRedaction.redact(text);
     }
 
     public LarchUri withOptions(ClientOptions changed) {
-        return new LarchUri(brokers, failover, changed);
+        LarchUri uri = new LarchUri(brokers, failover, changed);
+        return changed.isSet(Option.MAX_RECONNECT_ATTEMPTS) && changed.maxReconnectAttempts() != 0
+                ? uri.withImpliedFailover()
+                : uri;
     }
 
     /** Leaves the password out, for logs and errors. */

@@ -7,42 +7,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.larchmq.wire.Protocol;
 
-/** Explains URIs that are wrong in a usual way, or that belong to another provider. Never repeats a password. */
+/** Explains URIs that are wrong in a usual way, or that belong to another provider. Its results are shown for redacted URIs only. */
 final class Misread {
     static final String UNENCODED =
             "user and password before '@' must be percent-encoded where they have one of / ? # @"
                     + " , ( ) or %: for example %2F for / and %40 for @";
+    static final String IN_MASKED_PART =
+            "the part shown as *** is invalid: a password must be percent-encoded where it has one of"
+                    + " & ; / ? # @ , ( ) or % (for example %26 for &), must be the same for all brokers, and may be followed only by known options";
 
     private static final Pattern ANY_SCHEME = Pattern.compile("\\s*([A-Za-z][A-Za-z0-9+.-]*)://.*", Pattern.DOTALL);
     private static final Pattern TLS_SCHEME = Pattern.compile(".*(?:ssl|tls).*|amqps|https|wss");
-
-    /** Finds a password: from the colon after a user to the last '@' of the same broker. */
-    private static final Pattern IN_AUTHORITY =
-            Pattern.compile("(//[^:@/?,]*:)(?!\\d{1,5}(?:[/?,)]|$))(?:(?!,\\s*[A-Za-z+]+://).)*@", Pattern.DOTALL);
-
-    private static final Pattern OPTION = Pattern.compile("[?&]([^=&?]*)=");
 
     private static final Pattern CUT_OFF =
             Pattern.compile("[a-z]+://[^:@/?,]*:(?!\\d{1,5}(?:[/?]|$)).*@.*", Pattern.DOTALL);
 
     private Misread() {}
-
-    static String withoutPassword(String uri) {
-        String masked = IN_AUTHORITY.matcher(uri).replaceAll("$1***@");
-        StringBuilder shown = new StringBuilder();
-        Matcher option = OPTION.matcher(masked);
-        int from = 0;
-        while (from < masked.length() && option.find(from)) {
-            shown.append(masked, from, option.end());
-            from = option.end();
-            if (Option.isKnown(option.group(1))
-                    && !Option.named(option.group(1)).isSecret()) continue;
-            shown.append("***"); // a misspelt name may be that of a password
-            int end = masked.indexOf('&', from);
-            from = end < 0 ? masked.length() : end;
-        }
-        return shown.append(masked, from, masked.length()).toString();
-    }
 
     /** Whether there is a '/' or '?' in what looks like a password. */
     static boolean isPasswordCutOff(String uri) {
@@ -59,7 +39,7 @@ final class Misread {
         Matcher matcher = ANY_SCHEME.matcher(uri);
         if (!matcher.matches()) return must + ", as in " + LarchUri.SCHEME + example(uri) + ", or with failover:";
         String scheme = matcher.group(1).toLowerCase(Locale.ROOT);
-        String instead = LarchUri.SCHEME + withoutPassword(uri).substring(matcher.end(1) + "://".length());
+        String instead = LarchUri.SCHEME + uri.substring(matcher.end(1) + "://".length());
         if (TLS_SCHEME.matcher(scheme).matches()) {
             return must + ", not with " + scheme + ": LarchMQ has a protocol of its own; for TLS write "
                     + LarchUri.TLS_SCHEME + instead.substring(LarchUri.SCHEME.length())
@@ -80,15 +60,13 @@ final class Misread {
     }
 
     static boolean isList(String uri) {
-        String shown = withoutPassword(uri);
-        int comma = shown.indexOf(',');
-        int question = shown.indexOf('?');
-        return comma >= 0 && (question < 0 || comma < question);
+        int question = uri.indexOf('?');
+        String brokers = question < 0 ? uri : uri.substring(0, question);
+        return brokers.indexOf(',', brokers.lastIndexOf('@') + 1) >= 0 || brokers.matches("(?s).*,\\s*[A-Za-z+]+://.*");
     }
 
     /** Explains a list of brokers without {@code failover:}. */
-    static String list(String uri) {
-        String shown = withoutPassword(uri);
+    static String list(String shown) {
         int question = shown.indexOf('?');
         String options = question < 0 ? "" : shown.substring(question);
         String brokers = Stream.of(

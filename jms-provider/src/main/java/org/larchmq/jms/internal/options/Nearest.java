@@ -23,7 +23,7 @@ public final class Nearest {
         return best;
     }
 
-    private static int edits(String a, String b) {
+    static int edits(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) row[j] = j;
         for (int i = 1; i <= a.length(); i++) {

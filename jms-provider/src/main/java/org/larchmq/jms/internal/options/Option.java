@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
 /**
@@ -112,7 +113,7 @@ public enum Option {
         CHOICE
     }
 
-    private static final Pattern PLAIN_NUMBER = Pattern.compile("-?\\d{1,18}");
+    private static final Pattern PLAIN_NUMBER = Pattern.compile("[-+]?[\\d_]+");
 
     private final String key;
     private final Kind kind;
@@ -153,6 +154,10 @@ public enum Option {
         return kind == Kind.SECRET;
     }
 
+    boolean isText() {
+        return kind == Kind.TEXT || kind == Kind.SECRET;
+    }
+
     /** The name, and those that other providers have for the same. */
     public List<String> names() {
         return Stream.concat(Stream.of(key), otherNames.stream()).toList();
@@ -183,19 +188,13 @@ public enum Option {
 
     /** @throws IllegalArgumentException naming option, value and what is allowed */
     Object parse(String text) {
-        if (text == null) {
-            throw new IllegalArgumentException("option '" + key + "' is null"
-                    + (kind == Kind.TEXT || kind == Kind.SECRET
-                            ? "; an empty text stands for none"
-                            : "; leave it out for the default"));
-        }
         try {
             return switch (kind) {
                 case TEXT, SECRET -> checkLength(text);
-                case NUMBER -> inRange(text, Long.parseLong(text.trim()));
+                case NUMBER -> inRange(text, wholeNumber(text));
                 case BYTES, MILLIS -> inRange(text, quantity(text.trim()));
                 case DECIMAL -> decimal(text, Double.parseDouble(text.trim()));
-                case FLAG -> flag(text);
+                case FLAG -> flag(key, text);
                 case CHOICE -> choice(text);
             };
         } catch (NumberFormatException e) {
@@ -203,10 +202,19 @@ public enum Option {
         }
     }
 
-    private long quantity(String text) {
-        if (PLAIN_NUMBER.matcher(text).matches()) return Long.parseLong(text);
+    private long wholeNumber(String text) {
         try {
-            return kind == Kind.BYTES ? Units.sizeBytes(text) : Units.durationMillis(text);
+            return TextValues.wholeNumber(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(describe(text), e);
+        }
+    }
+
+    private long quantity(String text) {
+        if (PLAIN_NUMBER.matcher(text).matches()) return wholeNumber(text);
+        try {
+            if (kind == Kind.BYTES) return Units.sizeBytes(text);
+            return Units.durationMillis(text.toLowerCase(Locale.ROOT)); // no timeout lasts months, so M means minutes
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(describe(text) + ", which " + e.getMessage(), e);
         }
@@ -230,13 +238,12 @@ public enum Option {
         return value;
     }
 
-    private Boolean flag(String text) {
-        return switch (text.trim().toLowerCase(Locale.ROOT)) {
-            case "true" -> true;
-            case "false" -> false;
-            default ->
-                throw new IllegalArgumentException("option '" + key + "' must be true or false, is '" + text + "'");
-        };
+    static boolean flag(String key, String text) {
+        try {
+            return TextValues.bool(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("option '" + key + "' " + e.getMessage() + ", is '" + text + "'", e);
+        }
     }
 
     private String choice(String text) {

@@ -120,20 +120,21 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     public Queue createQueue(String queueName) throws JMSException {
         domain.checkQueues("createQueue");
         core.checkOpen();
-        return new LarchQueue(checkName(queueName));
+        return new LarchQueue(checkName(queueName, false));
     }
 
     @Override
     public Topic createTopic(String topicName) throws JMSException {
         domain.checkTopics("createTopic");
         core.checkOpen();
-        return new LarchTopic(checkName(topicName));
+        return new LarchTopic(checkName(topicName, true));
     }
 
-    private static String checkName(String name) throws JMSException {
+    private static String checkName(String name, boolean isTopic) throws JMSException {
         if (name == null) throw JmsErrors.invalidDestination("the destination's name is null");
         try {
-            return Names.checkName(name);
+            Names.checkName(Names.withoutPrefix(name, isTopic));
+            return name;
         } catch (ProtocolException e) {
             throw JmsErrors.refused(e.code(), e.getMessage());
         }

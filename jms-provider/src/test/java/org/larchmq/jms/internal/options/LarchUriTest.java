@@ -78,7 +78,7 @@ class LarchUriTest {
     void aBadValueNamesOptionRangeAndValue() {
         refused("tcp://h?prefetch=-1", "'prefetch'", "from 0 to 1000000", "'-1'");
         refused("tcp://h?sendTimeout=soon", "'sendTimeout'", "ms", "'soon'");
-        refused("tcp://h?sendNonPersistentAsync=yes", "true or false", "'yes'");
+        refused("tcp://h?sendNonPersistentAsync=maybe", "true or false", "'maybe'");
         refused("tcp://h?prefetchBytes=99999999999MiB", "'prefetchBytes'");
     }
 
@@ -87,7 +87,7 @@ class LarchUriTest {
         refused("http://h", "tcp://", "character 1");
         refused("tcp://", "host is missing", "character 7");
         refused("tcp://h:0", "port at character 9", "'0'");
-        refused("tcp://h:x", "port at character 9", "'x'");
+        refused("tcp://h:x", "port at character 9", "'***'");
         refused("tcp://a b", "' '", "character 8");
         refused("tcp://[::1", "'['", "not closed");
         refused("tcp://::1", "brackets");
@@ -173,6 +173,25 @@ class LarchUriTest {
                 "ssl://u:geheim@h",
                 "failover:(tcp://h?password=geheim&x=1)",
                 "tcp://h?pasword=geheim",
+                "tcp://h?user=ann;password=geheim",
+                "tcp://h?user=ann;pasword=geheim",
+                "tcp://h?user=ann;pwd=geheim",
+                "tcp://h?user=ann%26password%3Dgeheim",
+                "tcp://h?sslEnabled=maybe;trustStorePath=a;trustStorePassword=geheim",
+                "tcp://h?password=a&geheim",
+                "tcp://h?password=a&geheim=b",
+                "tcp://h?password:geheim",
+                "tcp://h;password=geheim",
+                "tcp://h:1&password=geheim",
+                "tcp://u:geheim",
+                "u:geheim@h",
+                "tcp:/u:geheim@h",
+                "tcp://u:12/geheim@h",
+                "tcp://u:12?geheim@h",
+                "tcp://u@example.org:geheim@h:0",
+                "tcp://u:p@h:0?password=a@geheim",
+                "failover:(tcp://h?password=a)geheim)",
+                "failover:(tcp://h?password=a,geheim)",
                 "tcp://h?passwd=geheim",
                 "tcp://h?password=a%2Gb&password=geheim",
                 "tcp://h?user=a&password=geheim%2",
@@ -234,7 +253,6 @@ class LarchUriTest {
         refused("tcp://h?wireFormat.maxInactivityDuration=5", "heartbeat");
         refused("tcp://h?jms.useAsyncSend=true", "sendNonPersistentAsync");
         refused("tcp://h?jms.redeliveryPolicy.maximumRedeliveries=3", "redelivery.maxDeliveries");
-        refused("tcp://h?ha=true", "failover:");
     }
 
     @Test
@@ -249,10 +267,12 @@ class LarchUriTest {
         assertThat(options.connectTimeoutMillis()).isEqualTo(250);
         assertThat(options.prefetchBytes()).isEqualTo(16 << 20);
         assertThat(options.compressionMinBytes()).isEqualTo(4096);
-        refused("tcp://h?sendTimeout=5m", "'sendTimeout'", "min or MiB?", "'5m'");
-        refused("tcp://h?prefetchBytes=5m", "'prefetchBytes'", "min or MiB?");
-        refused("tcp://h?prefetchBytes=5M", "'prefetchBytes'", "min or MiB?");
-        refused("tcp://h?prefetchBytes=16mib", "'prefetchBytes'", "unknown unit 'mib'");
+        ClientOptions brief = LarchUri.parse("tcp://h?sendTimeout=5m&timeout=2M&prefetchBytes=5m&compressionMinSize=4K")
+                .options();
+        assertThat(brief.sendTimeoutMillis()).isEqualTo(300_000);
+        assertThat(brief.failoverTimeoutMillis()).isEqualTo(120_000);
+        assertThat(brief.prefetchBytes()).isEqualTo(5 << 20);
+        assertThat(brief.compressionMinBytes()).isEqualTo(4096);
     }
 
     @Test
@@ -262,15 +282,65 @@ class LarchUriTest {
     }
 
     @Test
-    void nullIsRefusedWithAReason() {
+    void nullIsNoUriButUnsetsAnOption() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LarchUri.parse(null))
                 .withMessageContaining("null");
         for (Option option : Option.values()) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> ClientOptions.DEFAULTS.with(option, null))
-                    .withMessageContaining("'" + option.key() + "' is null");
+            assertThat(ClientOptions.DEFAULTS
+                            .with(option, option.defaultText())
+                            .with(option, null)
+                            .isSet(option))
+                    .isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tcp://h:1?user=ann&password=geheim&prefetch=1",
+                "tcp://h?clientId=a;trustStorePassword=geheim",
+                "(tcp://a:1?user=ann&password=geheim,tcp://b)?ha=true"
+            })
+    void noSingleTypoRevealsAPassword(String uri) {
+        for (int i = 0; i < uri.length(); i++) {
+            for (String typo : " |&|;|,|?|/|:|=|@|#|%|(|)|x|".split("\\|", -1)) {
+                aPasswordIsInNoTextOfTheUri(uri.substring(0, i) + typo + uri.substring(i));
+                aPasswordIsInNoTextOfTheUri(uri.substring(0, i) + typo + uri.substring(i + 1));
+            }
+        }
+    }
+
+    @Test
+    void semicolonSeparatesOptionsOnlyBeforeAnOptionName() {
+        LarchUri uri = LarchUri.parse("tcp://h?user=ann;password=a;b=c;clientId=x%3Bprefetch=1&amp;sslEnabled=true;");
+        for (LarchUri each : List.of(uri, LarchUri.parse(uri.text(true)))) {
+            assertThat(each.options().user()).isEqualTo("ann");
+            assertThat(each.options().password()).isEqualTo("a;b=c");
+            assertThat(each.options().clientId()).isEqualTo("x;prefetch=1");
+            assertThat(each.options().tls()).isTrue();
+        }
+        refused("tcp://h?password=a;prefetsh=5", "nearest is 'prefetch'");
+    }
+
+    @Test
+    void artemisReconnectOptionsEnableFailover() {
+        for (String query : List.of("reconnectAttempts=-1", "ha=true")) {
+            assertThat(LarchUri.parse("tcp://h:1?" + query))
+                    .hasToString("failover:(tcp://h:1)?maxReconnectAttempts=-1&startupMaxReconnectAttempts=0");
+        }
+        assertThat(LarchUri.parse("tcp://h:1?initialConnectAttempts=3"))
+                .hasToString("failover:(tcp://h:1)?maxReconnectAttempts=0&startupMaxReconnectAttempts=3");
+        assertThat(LarchUri.parse("(tcp://a,tcp://b)?ha=true&reconnectAttempts=5")
+                        .options()
+                        .maxReconnectAttempts())
+                .isEqualTo(5);
+        assertThat(LarchUri.parse("tcp://h?ha=false&reconnectAttempts=0").failover())
+                .isFalse();
+        assertThat(LarchUri.local()
+                        .withOptions(ClientOptions.DEFAULTS.with(Option.MAX_RECONNECT_ATTEMPTS, "3"))
+                        .failover())
+                .isTrue();
     }
 
     private static void refused(String uri, String... parts) {
