@@ -12,7 +12,7 @@ network:
   ## TCP port to listen on; 0 takes any free one.
   # port: 5680
 
-  ## TCP port for clients with TLS, when tls.certificate is set. auto takes network.port plus 3, or
+  ## TCP port for clients with TLS, when tls.certificate is set. auto: takes network.port plus 3, or
   ## any free one if that is 0.
   # tlsPort: auto
 
@@ -52,19 +52,22 @@ network:
 tls:
   ## File of the broker's certificate and those that it is signed with, in PEM or PKCS12; a relative
   ## name is one in the data directory, as for the other files of TLS. A file that is replaced counts
-  ## for new connections within 10 s. auto has none, and so no TLS.
-  # certificate: auto
+  ## for new connections within 10 s. none: has none, and so no TLS.
+  # certificate: none
 
-  ## File of the certificate's private key: PKCS#8 in PEM, also encrypted. auto looks for it in the
+  ## File of the certificate's private key: PKCS#8 in PEM, also encrypted. auto: looks for it in the
   ## file of the certificate.
   # key: auto
 
-  ## File with the password of an encrypted key. auto has none.
-  # keyPasswordFile: auto
+  ## File with the password of an encrypted key. none: has none.
+  # keyPasswordFile: none
 
   ## File of the certificates that those of clients and of other brokers must be, or be signed with.
-  ## auto trusts none.
-  # trust: auto
+  ## none: trusts none.
+  # trust: none
+
+  ## File that contains the password of a PKCS12 or JKS trust store. none: no password.
+  # trustPasswordFile: none
 
   ## Whether clients show a certificate. One that is shown must be trusted.
   # clientCertificates: no
@@ -74,8 +77,8 @@ tls:
   # paceHandshakes: true
 
   ## Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that
-  ## user, without a password. auto has every client log in with a password.
-  # userFromSubject: auto
+  ## user, without a password. none: has every client log in with a password.
+  # userFromSubject: none
 
 store:
   ## When a persistent message is confirmed: sync after fdatasync, so that it survives a loss of
@@ -86,7 +89,7 @@ store:
   # flushInterval: 100ms
 
   ## Size of one commit log file. Up to 16MiB of it are written ahead, so that a full disk shows
-  ## early. auto chooses by the size of the file system.
+  ## early. auto: chooses by the size of the file system.
   # segmentSize: auto
 
   ## Newest part of the log kept in direct memory (outside the Java heap), for consumers that keep
@@ -94,7 +97,7 @@ store:
   # tailMemory: 32MiB
 
   ## Free disk space below which messages are refused; consumers go on, and sending resumes by
-  ## itself. auto or 0 is a twentieth of the file system, at most 512MiB.
+  ## itself. auto: or 0 is a twentieth of the file system, at most 512MiB.
   # reserved: auto
 
   ## Time between checkpoints, when there is something new. Shorter ones make a restart faster.
@@ -108,12 +111,12 @@ store:
   # scrubRate: 128MiB
 
   ## Maximum size of the retained messages of all destinations; the largest are trimmed first. They
-  ## take up to twice as much disk space, and are trimmed earlier when a disk fills up. auto or 0 is
+  ## take up to twice as much disk space, and are trimmed earlier when a disk fills up. auto: or 0 is
   ## a quarter of the file system.
   # retentionMax: auto
 
   ## Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24
-  ## bytes of heap for each. auto is one per 40 bytes of heap, at most 50 million.
+  ## bytes of heap for each. auto: is one per 40 bytes of heap, at most 50 million.
   # retentionMaxMessages: auto
 
 limits:
@@ -130,7 +133,7 @@ limits:
   # maxTransactionMessages: 100000
 
   ## Non-persistent messages kept in memory, a quarter of it for one priority of a queue or topic;
-  ## beyond it they go through the log. auto takes a quarter of the Java heap, at least 16MiB.
+  ## beyond it they go through the log. auto: takes a quarter of the Java heap, at least 16MiB.
   # memoryBudget: auto
 
   ## Queues and topics together.
@@ -185,31 +188,31 @@ transactional:
 
 cluster:
   ## Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is
-  ## begun and joined stands in docs/operate/cluster.md. auto is for a broker that stands alone.
-  # name: auto
+  ## begun and joined stands in docs/operate/cluster.md. none: is for a broker that stands alone.
+  # name: none
 
   ## Addresses of brokers of the cluster, as host:port with commas between them: where this one asks
-  ## for the others. auto names none.
-  # seeds: auto
+  ## for the others. none: names none.
+  # seeds: none
 
   ## TCP port for the other brokers of the cluster, on the address network.host; 0 takes any free
-  ## one. auto takes network.port plus 2, or any free one if that is 0.
+  ## one. auto: takes network.port plus 2, or any free one if that is 0.
   # port: auto
 
   ## HOST or HOST:PORT where the other brokers reach this one. Needed when network.host is 0.0.0.0.
-  ## auto takes network.host.
+  ## auto: takes network.host.
   # advertise: auto
 
   ## HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for
-  ## TLS. auto takes the host of cluster.advertise.
+  ## TLS. auto: takes the host of cluster.advertise.
   # advertiseToClients: auto
 
   ## Host names and addresses, with commas between them, of which the certificate of a broker or of a
-  ## cluster command needs one; *.example.com stands for one label. auto asks for exactly the names
+  ## cluster command needs one; *.example.com stands for one label. auto: asks for exactly the names
   ## of this broker's own certificate.
   # members: auto
 
-  ## TCP port on which JGroups finds and watches the other brokers. auto takes network.port plus 4,
+  ## TCP port on which JGroups finds and watches the other brokers. auto: takes network.port plus 4,
   ## or any free one if that is 0.
   # groupPort: auto
 
@@ -217,11 +220,11 @@ cluster:
   ## of a name, or the JDBC URL of a database whose driver is in lib/.
   # discovery: seeds
 
-  ## User of the database of cluster.discovery. auto has none.
-  # discoveryUser: auto
+  ## User of the database of cluster.discovery. none: has none.
+  # discoveryUser: none
 
-  ## File with the password of that user. auto has none.
-  # discoveryPasswordFile: auto
+  ## File with the password of that user. none: has none.
+  # discoveryPasswordFile: none
 
   ## How many brokers have the log and decide together what is committed: 1, 3 or 5. Brokers become
   ## replicas by themselves until there are so many; further ones only copy the log.
@@ -246,7 +249,7 @@ security:
   # anonymous: true
 
   ## File of users, roles and permissions; a relative name is one in the data directory. A change is
-  ## in force within a second. A cluster reads it once, and then keeps them in its log. auto takes
+  ## in force within a second. A cluster reads it once, and then keeps them in its log. auto: takes
   ## users.yaml in the data directory.
   # usersFile: auto
 
@@ -267,11 +270,11 @@ admin:
   # host: 127.0.0.1
 
   ## TCP port for them; 0 takes any free one. With off there is none, and commands cannot ask the
-  ## running broker. auto takes 5681 if network.port is 5680 and 5681 is free, otherwise any free
+  ## running broker. auto: takes 5681 if network.port is 5680 and 5681 is free, otherwise any free
   ## one.
   # port: auto
 
-  ## Whether admin.port speaks HTTPS, with tls.certificate. auto is true if tls.certificate is set
+  ## Whether admin.port speaks HTTPS, with tls.certificate. auto: is true if tls.certificate is set
   ## and other machines reach admin.host.
   # tls: auto
 

@@ -3,6 +3,7 @@ package org.larchmq.broker.access;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.larchmq.message.TextValues;
 
 /** How a client proves that it knows its password. */
 public enum Mechanism {
@@ -14,13 +15,14 @@ public enum Mechanism {
     /** Reads names that are separated by commas. @throws IllegalArgumentException says what is expected, without a subject */
     public static Set<Mechanism> parseList(String names) {
         Set<Mechanism> found = EnumSet.noneOf(Mechanism.class);
-        for (String name : names.split(",", -1)) {
+        for (String name : TextValues.list(names)) {
             found.add(Stream.of(values())
-                    .filter(known -> known.toString().equals(name.strip()))
+                    .filter(known -> TextValues.isKeyword(name, known.toString()))
                     .findAny()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "must be SCRAM-SHA-256, PLAIN, or both with a comma between them")));
         }
+        if (found.isEmpty()) throw new IllegalArgumentException("must not be empty");
         return found;
     }
 

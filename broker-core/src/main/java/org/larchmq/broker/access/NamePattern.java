@@ -6,7 +6,8 @@ import org.larchmq.message.ProtocolException;
 
 /**
  * The destinations that a permission is granted on. In a name of words between dots, {@code *} stands for one word, {@code #}
- * at the end for any number of words, and <code>${user}</code> for the user's name as literal text. {@code queue://} or {@code
+ * at the end for zero or more words, {@code >} at the end for one or more, and
+ * <code>${user}</code> for the user's name as literal text. {@code queue://} or {@code
  * topic://} in front restricts the kind. Temporary destinations match {@code #} and {@code temporary://#} only.
  *
  * <p>Matching reads the name once and never backtracks. Immutable.
@@ -19,16 +20,19 @@ public final class NamePattern {
     private static final String ONE_WORD = "*", REST = "#", USER = "${user}";
 
     private final String text;
+    private final String canonicalText;
     private final String[] words;
 
     private NamePattern(String text, String name) {
         this.text = text;
-        this.words = name.split("\\.", -1);
+        String canonicalName = name.equals(">") ? REST : name.replaceFirst("\\.>\\z", ".*.#");
+        this.canonicalText = text.substring(0, text.length() - name.length()) + canonicalName;
+        this.words = canonicalName.split("\\.", -1);
     }
 
     /** @throws IllegalArgumentException a sentence that says what is wrong with the pattern */
     public static NamePattern parse(String text) {
-        if (text.equals(TEMPORARY)) return new NamePattern(text, REST);
+        if (text.equals(TEMPORARY) || text.equals("temporary://>")) return new NamePattern(TEMPORARY, REST);
         boolean hasKind = text.startsWith(QUEUE) || text.startsWith(TOPIC);
         String name = hasKind ? text.substring(QUEUE.length()) : text;
         try {
@@ -48,8 +52,7 @@ public final class NamePattern {
 
     private void checkWord(int index) {
         String word = words[index];
-        if (word.endsWith(">"))
-            throw wrong("has '>'; in a permission or for metrics, write '#' for the rest of a name");
+        if (word.endsWith(">")) throw wrong("has '>' in the wrong place; make it the whole last word, as in orders.>");
         if (word.contains(REST) && (word.length() > 1 || index < words.length - 1)) {
             throw wrong("has '#' in the wrong place; make it the whole last word, as in orders.#");
         }
@@ -63,9 +66,14 @@ public final class NamePattern {
         return new IllegalArgumentException("the pattern '" + text + "' " + why);
     }
 
+    /** Returns the equivalent pattern without {@code >}, which replicas of every release can parse. */
+    public String canonicalText() {
+        return canonicalText;
+    }
+
     /** Whether it matches every destination. */
     public boolean isEverything() {
-        return text.equals(REST);
+        return canonicalText.equals(REST);
     }
 
     /** @param user empty for an anonymous client, for which <code>${user}</code> matches nothing */
@@ -96,12 +104,12 @@ public final class NamePattern {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof NamePattern pattern && text.equals(pattern.text);
+        return other instanceof NamePattern pattern && canonicalText.equals(pattern.canonicalText);
     }
 
     @Override
     public int hashCode() {
-        return text.hashCode();
+        return canonicalText.hashCode();
     }
 
     @Override

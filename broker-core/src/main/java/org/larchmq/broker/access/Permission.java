@@ -3,6 +3,7 @@ package org.larchmq.broker.access;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
+import org.larchmq.message.TextValues;
 
 /** What a user can be allowed to do to a destination. No permission includes another one. */
 public enum Permission {
@@ -21,16 +22,16 @@ public enum Permission {
 
     /** @throws IllegalArgumentException when no permission has the name */
     public static Permission parse(String name) {
-        for (Permission permission : values()) if (permission.toString().equals(name)) return permission;
+        for (Permission permission : values()) if (permission.toString().equalsIgnoreCase(name)) return permission;
         throw new IllegalArgumentException(
                 "'" + name + "' is not a permission; use send, consume, browse, create, delete or manage");
     }
 
     /** Reads names that are separated by commas, or {@code all}. @throws IllegalArgumentException for an unknown name */
     public static Set<Permission> parseList(String names) {
-        if (names.equals("all")) return EnumSet.allOf(Permission.class);
+        if (TextValues.isKeyword(names, "all")) return EnumSet.allOf(Permission.class);
         Set<Permission> permissions = EnumSet.noneOf(Permission.class);
-        for (String name : names.split(",", -1)) permissions.add(parse(name.strip()));
+        for (String name : TextValues.list(names)) permissions.add(parse(name));
         return permissions;
     }
 

@@ -1,5 +1,6 @@
 package org.larchmq.broker.access;
 
+import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
 /** What can be limited for all connections of a user together. */
@@ -30,10 +31,20 @@ public enum UserLimit {
 
     /** Reads a value of this limit; 0 for {@code none}. @throws IllegalArgumentException says what is expected */
     public long read(String value) {
-        if (value.equals("none")) return 0;
-        if (value.matches("\\d{1,18}")) return Long.parseLong(value);
-        if (this == BYTES_PER_SECOND && value.matches("\\d{1,6}[KMG]iB")) return Units.sizeBytes(value);
-        throw new IllegalArgumentException("the limit " + text + " cannot be '" + value + "'; use "
+        if (TextValues.isKeyword(value, "none")) return 0;
+        boolean isSize = this == BYTES_PER_SECOND && value.chars().anyMatch(Character::isLetter);
+        long limit;
+        try {
+            limit = isSize ? Units.sizeBytes(value) : TextValues.wholeNumber(value);
+        } catch (IllegalArgumentException e) {
+            throw invalid(value);
+        }
+        if (limit < 0) throw invalid(value);
+        return limit;
+    }
+
+    private IllegalArgumentException invalid(String value) {
+        return new IllegalArgumentException("the limit " + text + " cannot be '" + value + "'; use "
                 + (this == BYTES_PER_SECOND ? "a size such as 10MiB" : "a whole number") + ", or none");
     }
 

@@ -20,6 +20,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views;
+import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
@@ -94,7 +95,7 @@ public final class Changes {
     public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused, boolean mayUseReserve) {
         return done(() -> {
             Destination destination = Listings.find(state, isTopic, name);
-            if (name.contains("*") || name.contains(">")) {
+            if (DestinationPattern.hasWildcard(name)) {
                 throw new IllegalArgumentException(
                         destination + " has a wildcard in its name, so that no setting can name it alone;"
                                 + " set 'paused' for a pattern with 'larchmq destination set'");

@@ -89,7 +89,8 @@ public final class RuleRecords {
 
     private static String text(Role role) {
         StringBuilder text = new StringBuilder(role.name());
-        for (Grant grant : role.grants()) text.append("\n" + grant.permissionList() + " " + grant.pattern());
+        for (Grant grant : role.grants())
+            text.append("\n" + grant.permissionList() + " " + grant.pattern().canonicalText());
         return text.toString();
     }
 

@@ -55,7 +55,7 @@ final class RuleIndex {
     static List<String> deadLetterQueuesIn(Map<DestinationSetting<?>, String> values) {
         List<String> queues = new ArrayList<>();
         String forDeadLetters = values.get(DestinationSettings.DEAD_LETTER_QUEUE);
-        if (forDeadLetters != null) queues.add(forDeadLetters);
+        if (forDeadLetters != null) queues.add(DestinationSettings.DEAD_LETTER_QUEUE.read(forDeadLetters));
         String forExpired = values.get(DestinationSettings.EXPIRY_QUEUE);
         if (forExpired != null)
             DestinationSettings.EXPIRY_QUEUE.read(forExpired).ifPresent(queues::add);

@@ -61,7 +61,7 @@ public final class SettingChanges {
     public void set(String pattern, String name, String value) {
         DestinationPattern.parse(pattern);
         DestinationSetting<?> setting = DestinationSettings.find(name);
-        setting.read(value);
+        String canonical = setting.canonical(value);
         if (current.size() >= MOST
                 && !current.values().getOrDefault(pattern, Map.of()).containsKey(name)) {
             throw new ProtocolException(
@@ -69,9 +69,9 @@ public final class SettingChanges {
                     "there are " + MOST + " settings of destinations already; set more with one pattern, or write rules"
                             + " into the configuration file");
         }
-        int level = SettingCompatibility.requiredLevel(pattern, name, value);
+        int level = SettingCompatibility.requiredLevel(pattern, name, canonical);
         journal.require(level, "setting " + name + "=" + value + " for " + pattern);
-        append(new SettingChanged(pattern, name, value));
+        append(new SettingChanged(pattern, name, canonical));
     }
 
     /** @throws ProtocolException LIMIT_REACHED when one more value would come out of the operators' reserve */

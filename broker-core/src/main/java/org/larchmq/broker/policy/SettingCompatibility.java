@@ -12,7 +12,7 @@ import org.larchmq.broker.journal.FeatureLevel;
 final class SettingCompatibility {
     private static final String NUMBER = "\\d{1,9}";
     private static final String DURATION = "(0+|\\d+ ?(ms|s|min|h|d))";
-    private static final String QUEUE_NAME = "(?s).+";
+    private static final String QUEUE_NAME = "(?s)(?!queue://).+";
 
     private static final Map<String, String> LEVEL_1_VALUES = Map.ofEntries(
             Map.entry("paused", "true|false"),

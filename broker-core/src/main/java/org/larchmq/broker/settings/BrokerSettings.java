@@ -340,8 +340,8 @@ public record BrokerSettings(
 
         public Destinations {
             Objects.requireNonNull(rules, "rules");
-            ofAll.forEach(DestinationSetting::read);
             Map<DestinationSetting<?>, String> others = new HashMap<>(ofAll);
+            others.replaceAll(DestinationSetting::canonical);
             others.entrySet().removeIf(value -> value.getKey().defaultText().equals(value.getValue()));
             ofAll = Map.copyOf(others);
         }

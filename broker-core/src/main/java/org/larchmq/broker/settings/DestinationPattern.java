@@ -7,11 +7,13 @@ import org.larchmq.message.ProtocolException;
 
 /**
  * Names destinations: {@code queue://orders.new}, or with wildcards in place of words between dots: {@code *} stands for one
- * word, {@code >} at the end for one or more. Immutable; the more exact pattern sorts before the others.
+ * word, {@code >} at the end for one or more, {@code #} at the end for zero or more.
+ * Immutable; the more exact pattern sorts before the others.
  */
 public final class DestinationPattern implements Comparable<DestinationPattern> {
     private static final String QUEUE = "queue://", TOPIC = "topic://";
     private static final String ONE_WORD = "*", ALL_WORDS = ">";
+    private static final String OPTIONAL_WORDS = "#";
 
     private final String text;
     private final boolean isTopic;
@@ -54,11 +56,21 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
         return new DestinationPattern(text);
     }
 
-    private static boolean hasWildcard(String name) {
-        return name.contains(ONE_WORD) || name.contains(ALL_WORDS);
+    /** Whether a pattern with this name would match other destinations too. */
+    public static boolean hasWildcard(String name) {
+        return name.contains(ONE_WORD)
+                || name.contains(ALL_WORDS)
+                || name.equals(OPTIONAL_WORDS)
+                || name.endsWith("." + OPTIONAL_WORDS);
     }
 
     private static String expression(String name) {
+        if (name.equals(OPTIONAL_WORDS)) return ".*";
+        if (!name.endsWith("." + OPTIONAL_WORDS)) return wordsExpression(name);
+        return wordsExpression(name.substring(0, name.lastIndexOf('.'))) + "(\\..*)?";
+    }
+
+    private static String wordsExpression(String name) {
         StringBuilder expression = new StringBuilder();
         for (String word : name.split("\\.", -1)) {
             if (!expression.isEmpty()) expression.append("\\.");
@@ -91,7 +103,7 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
                 : names.matcher(destination).matches();
     }
 
-    /** Word by word from the left: a word sorts before {@code *}, which sorts before {@code >}. */
+    /** Word by word from the left: a word sorts before {@code *}, then come {@code >} and {@code #}. */
     @Override
     public int compareTo(DestinationPattern other) {
         String[] own = name.split("\\.", -1);
@@ -105,6 +117,7 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
 
     private static int rank(String[] words, int at) {
         if (at >= words.length) return 0;
+        if (at == words.length - 1 && words[at].equals(OPTIONAL_WORDS)) return 3;
         if (words[at].equals(ALL_WORDS)) return 2;
         return words[at].equals(ONE_WORD) ? 1 : 0;
     }

@@ -39,7 +39,7 @@ public record DestinationRules(TreeMap<DestinationPattern, Map<DestinationSettin
 
     private void put(DestinationPattern pattern, String name, String value) {
         DestinationSetting<?> setting = DestinationSettings.find(name);
-        setting.read(value);
-        values.computeIfAbsent(pattern, absent -> new HashMap<>()).put(setting, value);
+        String canonical = setting.canonical(value);
+        values.computeIfAbsent(pattern, absent -> new HashMap<>()).put(setting, canonical);
     }
 }

@@ -1,16 +1,22 @@
 package org.larchmq.broker.settings;
 
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * One thing that can be set for each destination by itself, and how its text is read. {@link DestinationSettings} has all
  * of them. Immutable; compared by identity.
  */
 public final class DestinationSetting<T> {
+    private static final String QUANTITY = "\\d+( ?([KMGT]iB|B|ms|s|min|h|d))?";
+    private static final Pattern CANONICAL_QUANTITIES = Pattern.compile(QUANTITY + "( *, *" + QUANTITY + ")*");
+
     private final String name;
     private final String defaultText;
     private final String meaning;
     private final Reader<T> reader;
+    private final Function<T, String> formatter;
 
     /** Reads the text of a value. */
     interface Reader<T> {
@@ -19,6 +25,13 @@ public final class DestinationSetting<T> {
     }
 
     DestinationSetting(String name, String defaultText, String meaning, Reader<T> reader) {
+        this(name, defaultText, meaning, reader, null);
+    }
+
+    /** @param formatter writes the canonical text of a value; null keeps the text as it was given */
+    DestinationSetting(
+            String name, String defaultText, String meaning, Reader<T> reader, Function<T, String> formatter) {
+        this.formatter = formatter;
         this.name = Objects.requireNonNull(name, "name");
         this.defaultText = Objects.requireNonNull(defaultText, "defaultText");
         this.meaning = Objects.requireNonNull(meaning, "meaning");
@@ -47,6 +60,16 @@ public final class DestinationSetting<T> {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(name + " " + e.getMessage() + "; it is '" + text + "'", e);
         }
+    }
+
+    /**
+     * Validates a value and returns it in the spelling that every release parses, such as 5min for PT5M. Values are stored in
+     * the log and compared between brokers as text, so a text that already has this spelling is returned unchanged.
+     */
+    public String canonical(String text) {
+        T value = read(text);
+        if (value instanceof Boolean) return value.toString();
+        return formatter == null || CANONICAL_QUANTITIES.matcher(text).matches() ? text : formatter.apply(value);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
 /**
@@ -44,32 +45,33 @@ public final class DestinationSettings {
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
-            "paused",
-            "false",
-            "true: consumers get no further messages, and senders go on.",
-            text -> choice(text, "true", true, "false", false)));
+            "paused", "false", "true: consumers get no further messages, and senders go on.", TextValues::bool));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
             "key",
             "key: while a consumer holds a message of a JMSXGroupID, no other gets one of that group; none: they are"
                     + " handed out like all others.",
-            text -> choice(text, "key", Ordering.KEY, "none", Ordering.NONE)));
+            text -> choice(text, "key", Ordering.KEY, "none", Ordering.NONE),
+            value -> value == Ordering.KEY ? "key" : "none"));
     public static final DestinationSetting<Exhausted> ORDERING_EXHAUSTED = add(new DestinationSetting<>(
             "ordering.exhausted",
             "deadLetter",
             "What becomes of a message of an ordered group after its last attempt: deadLetter lets the group go on, park"
                     + " keeps the message at its head until an administrator decides.",
-            text -> choice(text, "deadLetter", Exhausted.DEAD_LETTER, "park", Exhausted.PARK)));
+            text -> choice(text, "deadLetter", Exhausted.DEAD_LETTER, "park", Exhausted.PARK),
+            value -> value == Exhausted.PARK ? "park" : "deadLetter"));
     public static final DestinationSetting<Integer> MAX_DELIVERIES = add(new DestinationSetting<>(
             "redelivery.maxDeliveries",
             "10",
             "Attempts to deliver a message, after which it goes to the dead-letter queue.",
-            text -> wholeNumber(text, 1, 65_535)));
+            text -> wholeNumber(text, 1, 65_535),
+            String::valueOf));
     public static final DestinationSetting<RedeliveryDelays> REDELIVERY_DELAYS = add(new DestinationSetting<>(
             "redelivery.delays",
             "0, 0, 1s, 5s, 15s, 30s, 1min",
             "Delays before the first redelivery, the second and so on, with commas between them; the last one repeats.",
-            RedeliveryDelays::parse));
+            RedeliveryDelays::parse,
+            RedeliveryDelays::text));
     public static final DestinationSetting<String> DEAD_LETTER_QUEUE = add(new DestinationSetting<>(
             "redelivery.deadLetterQueue",
             "DLQ",
@@ -85,23 +87,27 @@ public final class DestinationSettings {
             "limit.messages",
             "none",
             "Unsettled messages that a queue, or one subscription of a topic, may have.",
-            text -> text.equals("none") ? NO_LIMIT : wholeNumber(text, 1, 999_999_999)));
+            text -> isNone(text) ? NO_LIMIT : wholeNumber(text, 1, 999_999_999),
+            value -> value == NO_LIMIT ? "none" : value.toString()));
     public static final DestinationSetting<Long> LIMIT_BYTES = add(new DestinationSetting<>(
             "limit.bytes",
             "none",
             "Size of these messages together, for example 512MiB.",
-            text -> text.equals("none") ? NO_LIMIT : positive(Units.sizeBytes(text))));
+            text -> isNone(text) ? NO_LIMIT : positive(Units.sizeBytes(text)),
+            value -> value == NO_LIMIT ? "none" : Units.size(value)));
     public static final DestinationSetting<Long> LIMIT_AGE = add(new DestinationSetting<>(
             "limit.age",
             "none",
             "Age that the oldest of these messages may have, for example 12h.",
-            text -> text.equals("none") ? NO_LIMIT : positive(Units.durationMillis(text))));
+            text -> isNone(text) ? NO_LIMIT : positive(Units.durationMillis(text)),
+            value -> value == NO_LIMIT ? "none" : Units.duration(value)));
     public static final DestinationSetting<WhenFull> WHEN_FULL = add(new DestinationSetting<>(
             "limit.whenFull",
             "refuse",
             "refuse: senders are slowed near a limit and refused at it; drop-oldest: a topic's subscription loses its"
                     + " oldest messages instead. Queues always refuse.",
-            text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST)));
+            text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST),
+            value -> value == WhenFull.REFUSE ? "refuse" : "drop-oldest"));
 
     public static final DestinationSetting<Long> RETENTION_TIME = add(new DestinationSetting<>(
             "retention.time",
@@ -148,18 +154,25 @@ public final class DestinationSettings {
         return setting;
     }
 
+    private static boolean isNone(String text) {
+        return TextValues.isKeyword(text, "none");
+    }
+
     private static <T> T choice(String text, String first, T ifFirst, String second, T ifSecond) {
-        if (text.equals(first)) return ifFirst;
-        if (text.equals(second)) return ifSecond;
+        if (TextValues.isKeyword(text, first)) return ifFirst;
+        if (TextValues.isKeyword(text, second)) return ifSecond;
         throw new IllegalArgumentException("must be " + first + " or " + second);
     }
 
     private static int wholeNumber(String text, int lowest, int highest) {
-        if (text.matches("\\d{1,9}")) {
-            int number = Integer.parseInt(text);
-            if (number >= lowest && number <= highest) return number;
+        String expected = "must be a whole number from " + lowest + " to " + highest;
+        try {
+            long number = TextValues.wholeNumber(text);
+            if (number >= lowest && number <= highest) return (int) number;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(expected, e);
         }
-        throw new IllegalArgumentException("must be a whole number from " + lowest + " to " + highest);
+        throw new IllegalArgumentException(expected);
     }
 
     private static long positive(long value) {
@@ -169,7 +182,8 @@ public final class DestinationSettings {
 
     private static String queueName(String text) {
         try {
-            return Names.checkName(text);
+            // Any valid name is accepted, because this also parses values that are stored in the log.
+            return Names.checkName(text.replaceFirst("^queue://(?=.)", ""));
         } catch (ProtocolException e) {
             throw new IllegalArgumentException("must be the name of a queue: " + e.getMessage());
         }

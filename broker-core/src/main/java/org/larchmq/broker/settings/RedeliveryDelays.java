@@ -2,6 +2,8 @@ package org.larchmq.broker.settings;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
 /**
@@ -28,9 +30,17 @@ public record RedeliveryDelays(List<Long> millis) {
 
     /** Reads durations with commas between them. @throws IllegalArgumentException saying what is expected */
     static RedeliveryDelays parse(String text) {
+        if (text.matches("(?s)(.*,)?\\s*,.*")) { // skipping it would shift the later delays
+            throw new IllegalArgumentException("has an empty item; each must be a duration such as 100ms");
+        }
         List<Long> millis = new ArrayList<>();
-        for (String delay : text.split(",", -1)) millis.add(Units.durationMillis(delay.strip()));
+        for (String delay : TextValues.list(text)) millis.add(Units.durationMillis(delay));
         return new RedeliveryDelays(millis);
+    }
+
+    /** Formats the delays as the value of {@code redelivery.delays}. */
+    public String text() {
+        return millis.stream().map(Units::duration).collect(Collectors.joining(", "));
     }
 
     /** @param failedAttempts from 1 on */

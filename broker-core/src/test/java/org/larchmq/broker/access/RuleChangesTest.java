@@ -129,7 +129,7 @@ class RuleChangesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "orders.>, write '#'",
+        "orders.>.eu, whole last word",
         "#.eu, wrong place",
         "orders#, wrong place",
         "orders*, inside a word",

@@ -42,7 +42,7 @@ class DestinationSettingsTest {
             delimiter = '|',
             value = {
                 "redelivery.delays       | 1s, 5         | has no unit",
-                "redelivery.delays       | 5sec          | unknown unit 'sec'",
+                "redelivery.delays       | 5sek          | unknown unit 'sek'",
                 "redelivery.delays       | 31d           | delays up to 30d",
                 "redelivery.delays       | 1s,,2s        | such as 100ms",
                 "redelivery.deadLetterQueue | ''           | must be the name of a queue",

@@ -89,7 +89,8 @@ public final class Directory {
 
     private static String text(TlsFiles tls) {
         Path password = tls.keyPassword() instanceof Password.InFile in ? in.file() : null;
-        return Stream.of(tls.certificate(), tls.key(), password, tls.trust())
+        Path trustPassword = tls.trustPassword() instanceof Password.InFile in ? in.file() : null;
+        return Stream.of(tls.certificate(), tls.key(), password, tls.trust(), trustPassword)
                 .map(file -> (file == null ? "" : file.toAbsolutePath()) + "\n")
                 .collect(Collectors.joining());
     }
@@ -103,7 +104,8 @@ public final class Directory {
                 .toArray(Path[]::new);
         if (files.length < 4) return null;
         Password password = files[2] == null ? Password.NONE : Password.inFile(files[2]);
-        return new TlsFiles(files[0], files[1], password, files[3], Password.NONE);
+        Password trustPassword = files.length < 5 || files[4] == null ? Password.NONE : Password.inFile(files[4]);
+        return new TlsFiles(files[0], files[1], password, files[3], trustPassword);
     }
 
     /** Remembers that its replica was removed from the cluster: later starts say why. */

@@ -1,18 +1,15 @@
 package org.larchmq.server.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import jakarta.jms.*;
 import jakarta.jms.Destination;
 import jakarta.jms.Message;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Hashtable;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +18,7 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.message.TextFiles;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.process.RunningBroker;
@@ -35,6 +33,15 @@ final class ClientCommands {
     private static final String LOCAL_URL = "tcp://127.0.0.1:5680";
 
     private ClientCommands() {}
+
+    static ConnectionFactory connectionFactory(String url) throws NamingException {
+        var environment = Map.of(
+                Context.INITIAL_CONTEXT_FACTORY,
+                "org.larchmq.jms.LarchInitialContextFactory",
+                Context.PROVIDER_URL,
+                url);
+        return (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
+    }
 
     private abstract static class Connected implements Callable<Integer> {
         @Spec
@@ -68,7 +75,9 @@ final class ClientCommands {
             try (JMSContext context = connect()) {
                 return run(
                         context,
-                        address.isTopic() ? context.createTopic(address.name()) : context.createQueue(address.name()));
+                        address.isTopic()
+                                ? context.createTopic(address.toString())
+                                : context.createQueue(address.toString()));
             }
         }
 
@@ -80,13 +89,7 @@ final class ClientCommands {
                                 + " give either --data or those");
             }
             RunningBroker local = directory == null ? null : BrokerTarget.in(directory);
-            var environment = Map.of(
-                    Context.INITIAL_CONTEXT_FACTORY,
-                    "org.larchmq.jms.LarchInitialContextFactory",
-                    Context.PROVIDER_URL,
-                    local == null ? urlOrDefault() : local.address());
-            var factory =
-                    (ConnectionFactory) new InitialContext(new Hashtable<>(environment)).lookup("ConnectionFactory");
+            ConnectionFactory factory = connectionFactory(local == null ? urlOrDefault() : local.address());
             if (local != null) return connectAsOwner(factory, local);
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
@@ -133,17 +136,22 @@ final class ClientCommands {
         private Map<String, String> properties = new HashMap<>();
 
         @Override
-        int run(JMSContext context, Destination destination) {
+        int run(JMSContext context, Destination destination) throws IOException {
             JMSProducer producer = context.createProducer();
             properties.forEach(producer::setProperty);
-            Iterator<String> bodies = texts != null
-                    ? texts.iterator()
-                    : new BufferedReader(new InputStreamReader(System.in, UTF_8))
-                            .lines()
-                            .iterator();
             long sent = 0;
             try {
-                for (; bodies.hasNext(); sent++) producer.send(destination, bodies.next());
+                if (texts != null) {
+                    for (; sent < texts.size(); sent++) producer.send(destination, texts.get((int) sent));
+                } else {
+                    BufferedReader lines = TextFiles.reader(System.in);
+                    for (String line; (line = lines.readLine()) != null; sent++) producer.send(destination, line);
+                }
+            } catch (CharacterCodingException e) {
+                throw new CommandException(
+                        ExitCodes.USAGE,
+                        "standard input is not UTF-8 text. Remedy: convert it, and send from line " + (sent + 1),
+                        e);
             } finally {
                 spec.commandLine().getOut().println("Sent " + Words.count(sent, "message"));
             }
@@ -168,7 +176,7 @@ final class ClientCommands {
         /** A message is acknowledged only when it was printed. */
         @Override
         int run(JMSContext context, Destination destination) throws IOException, JMSException {
-            int seconds = Numbers.atLeastOne("--timeout", timeout);
+            int seconds = Numbers.seconds("--timeout", timeout);
             PrintWriter out = spec.commandLine().getOut();
             JMSConsumer consumer = context.createConsumer(destination, selector);
             for (int left = Numbers.atLeastOne("--count", count); left > 0; left--) {

@@ -58,7 +58,7 @@ final class ClusterBackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        int timeoutSeconds = Numbers.atLeastOne("--timeout", timeout);
+        int timeoutSeconds = Numbers.seconds("--timeout", timeout);
         Path complete = target.toAbsolutePath().normalize();
         Path partial = Path.of(complete + ".partial");
         for (Path directory : List.of(complete, partial)) {

@@ -38,7 +38,7 @@ final class ClusterCommands {
 
         @Override
         public final Integer call() throws IOException, InterruptedException {
-            int timeoutSeconds = Numbers.atLeastOne("--timeout", timeout);
+            int timeoutSeconds = Numbers.seconds("--timeout", timeout);
             output.printDone(spec.commandLine().getOut(), change(timeoutSeconds));
             return ExitCodes.OK;
         }

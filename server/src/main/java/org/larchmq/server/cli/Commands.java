@@ -77,6 +77,8 @@ final class Commands {
     }
 
     private static Optional<Object> create(String name, String... arguments) {
+        if (name.equals("status") && PortStatusCommand.isSelectedBy(arguments))
+            return Optional.of(new PortStatusCommand());
         return switch (name) {
             case "start" -> Optional.of(new StartCommand());
             case "stop" -> Optional.of(new StopCommand());

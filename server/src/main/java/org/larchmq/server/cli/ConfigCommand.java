@@ -2,12 +2,19 @@ package org.larchmq.server.cli;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.config.Configuration.Rule;
 import org.larchmq.server.config.Configuration.Value;
 import org.larchmq.server.config.SettingDocs;
+import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.Password;
+import org.larchmq.tls.TlsException;
+import org.larchmq.tls.TlsFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,6 +35,12 @@ final class ConfigCommand implements Callable<Integer> {
     @Option(names = "--template", description = "Print a commented configuration file with the defaults instead.")
     private boolean template;
 
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Data directory, needed to check TLS files that have relative paths.")
+    private Path directory;
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
@@ -37,10 +50,14 @@ final class ConfigCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    private static void print(Configuration configuration, PrintWriter out) {
-        configuration.brokerSettings(Path.of(""), Authenticator.anonymousOnly()); // checks the ranges
-
+    private void print(Configuration configuration, PrintWriter out) {
+        Path base = directory == null ? Path.of("") : directory;
+        TlsSettings tls = configuration
+                .brokerSettings(base, Authenticator.anonymousOnly())
+                .tls(); // checks the ranges
         configuration.admin();
+        configuration.cluster(false);
+        configuration.warnings().forEach(this::warn);
 
         for (Value value : configuration.values()) {
             out.printf("%-33s %-12s %s%n", value.key().name(), value.shown(), value.origin());
@@ -48,5 +65,36 @@ final class ConfigCommand implements Callable<Integer> {
         for (Rule rule : configuration.rules()) {
             out.printf("%-33s %-12s %s%n", rule.pattern() + " " + rule.setting(), rule.text(), rule.origin());
         }
+        out.flush();
+        if (tls.isOn()) check(tls.files());
+    }
+
+    private void check(TlsFiles files) {
+        List<Path> relative = Stream.of(
+                        files.certificate(),
+                        files.key(),
+                        files.trust(),
+                        fileOf(files.keyPassword()),
+                        fileOf(files.trustPassword()))
+                .filter(file -> file != null && !file.isAbsolute())
+                .toList();
+        if (directory == null && !relative.isEmpty()) {
+            warn("the TLS files were not checked, because " + relative.get(0)
+                    + " is relative to the data directory. Remedy: add --data DIR");
+            return;
+        }
+        try {
+            new CurrentTls(files).read();
+        } catch (TlsException e) {
+            throw new CommandException(ExitCodes.USAGE, e.getMessage(), e);
+        }
+    }
+
+    private static Path fileOf(Password password) {
+        return password instanceof Password.InFile inFile ? inFile.file() : null;
+    }
+
+    private void warn(String text) {
+        spec.commandLine().getErr().println("larchmq: warning: " + text);
     }
 }

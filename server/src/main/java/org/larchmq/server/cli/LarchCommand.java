@@ -38,6 +38,7 @@ public final class LarchCommand implements Runnable {
         LarchCommand root = new LarchCommand();
         CommandLine commandLine = new CommandLine(root);
         Commands.addTo(commandLine, arguments);
+        commandLine.getCommandSpec().preprocessor(new DeprecatedSyntax());
         commandLine.setExpandAtFiles(false); // a name or a text may begin with @
         commandLine.setParameterExceptionHandler(LarchCommand::wrongArguments);
         commandLine.setExecutionExceptionHandler(root::failed);

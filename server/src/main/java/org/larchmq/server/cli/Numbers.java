@@ -1,5 +1,7 @@
 package org.larchmq.server.cli;
 
+import org.larchmq.message.Units;
+
 /** Numbers on the command line, which a person types: what is none is told with what would be one. */
 final class Numbers {
     private static final int MOST_PORT = 65_535;
@@ -14,6 +16,18 @@ final class Numbers {
     /** @throws CommandException USAGE */
     static int port(String option, String text) {
         return between(option, text, 1, MOST_PORT, "a whole number from 1 to " + MOST_PORT);
+    }
+
+    /** Parses a number of seconds, or a duration such as 2min, which is rounded up to seconds. */
+    static int seconds(String option, String text) {
+        String seconds;
+        try {
+            seconds = Long.toString((Units.durationMillis(text) + 999) / 1000);
+        } catch (IllegalArgumentException noDuration) {
+            seconds = text;
+        }
+        return between(
+                option, seconds, 1, Integer.MAX_VALUE, "a whole number of 1 or more, or a duration such as 2min");
     }
 
     private static int between(String option, String text, int least, int most, String what) {

@@ -1,11 +1,13 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.larchmq.message.Instants;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Check;
 import org.larchmq.server.operation.Operation;
@@ -118,11 +120,22 @@ final class OperationCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Map<String, Object> arguments = new LinkedHashMap<>(fixed);
         parameters.forEach((name, argument) -> arguments.compute(name, (same, none) -> argument.getValue()));
+        resolveLocalTimes(arguments);
         try {
             return run(new Exchange(target.client(), spec.commandLine(), output), arguments);
         } catch (IOException | AdminException | CommandException e) {
             if (isCheck()) throw new CommandException(Check.Status.CRITICAL.ordinal(), e.getMessage(), e);
             throw e;
+        }
+    }
+
+    /** A time without an offset is in the user's time zone, which may differ from the broker's. */
+    private void resolveLocalTimes(Map<String, Object> arguments) {
+        for (Parameter<?> each : operation.parameters()) {
+            if ("date-time".equals(each.schema().get("format")) && arguments.get(each.name()) instanceof String text) {
+                Instants.absolute(text, ZoneId.systemDefault())
+                        .ifPresent(instant -> arguments.put(each.name(), instant.toString()));
+            }
         }
     }
 

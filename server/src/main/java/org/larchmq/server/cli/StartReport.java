@@ -23,6 +23,7 @@ final class StartReport {
 
     static void log(Configuration configuration, BrokerSettings settings, Path usersFile) {
         logProcess();
+        for (String warning : configuration.warnings()) LOG.warn("LMQ419 {}", warning);
         logDurability(settings);
         if (configuration.cluster(true).isEmpty()) logUsers(configuration, settings, usersFile);
         else LOG.info("Users and permissions are in the cluster's log; a new cluster begins with {}", usersFile);

@@ -39,7 +39,7 @@ final class StopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
-        int timeoutSeconds = Numbers.atLeastOne("--timeout", timeout);
+        int timeoutSeconds = Numbers.seconds("--timeout", timeout);
         Path directory = data.directory();
         ProcessHandle broker = BrokerTarget.in(directory)
                 .process()

@@ -1,10 +1,8 @@
 package org.larchmq.server.cli;
 
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -15,6 +13,8 @@ import java.util.stream.Collectors;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.message.TextFiles;
+import org.larchmq.message.TextValues;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +34,6 @@ import picocli.CommandLine.Parameters;
             UserCommand.ListUsers.class
         })
 final class UserCommand extends GroupCommand {
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** The options that say what a user has. */
     private abstract static class WithFields extends RulesCommand {
@@ -57,7 +56,7 @@ final class UserCommand extends GroupCommand {
         /** Null when they are to stay as they are. */
         final List<String> roles() {
             if (roles == null) return null;
-            return roles.isBlank() ? List.of() : List.of(roles.split(" *, *"));
+            return TextValues.list(roles);
         }
 
         final Map<UserLimit, Long> limits() {
@@ -166,10 +165,11 @@ final class UserCommand extends GroupCommand {
     }
 
     private static String readLine() throws IOException {
-        String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-        if (line == null) return "";
-        return line.startsWith(BYTE_ORDER_MARK)
-                ? line.substring(1)
-                : line; // some programs write one before what they pipe
+        try {
+            String line = TextFiles.reader(System.in).readLine();
+            return line == null ? "" : line;
+        } catch (CharacterCodingException e) {
+            throw new CommandException(ExitCodes.USAGE, "the password on standard input is not UTF-8 text", e);
+        }
     }
 }

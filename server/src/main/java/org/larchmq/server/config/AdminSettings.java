@@ -89,7 +89,7 @@ public record AdminSettings(String host, int port, boolean mayDeviate, boolean t
     /** A broker on another port than the usual one probably has neighbours, whose ports it must not take. */
     private static int port(String text, long clientPort) {
         if (text.equals(SettingKey.AUTO)) return clientPort == BrokerSettings.Network.DEFAULT.port() ? USUAL_PORT : 0;
-        if (text.equals("off")) return OFF;
+        if (text.matches("(?i)off|false|none")) return OFF; // YAML 1.1 tools rewrite "off" as false
         if (text.matches("\\d{1,5}") && Integer.parseInt(text) <= 65_535) return Integer.parseInt(text);
         throw new IllegalArgumentException("admin.port must be from 0 to 65535, off or auto");
     }

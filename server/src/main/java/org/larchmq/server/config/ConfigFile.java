@@ -2,7 +2,6 @@ package org.larchmq.server.config;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.TextFiles;
 import org.larchmq.server.config.Configuration.Rule;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -20,7 +22,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
  * A YAML file as a flat list of dotted names, each with its text and its line. Sections may be nested
@@ -49,7 +51,7 @@ final class ConfigFile {
     static Contents read(Path file) {
         ConfigFile reading = new ConfigFile(file);
         try {
-            Optional<Node> root = new Compose(LoadSettings.builder().build()).composeString(Files.readString(file));
+            Optional<Node> root = new Compose(LoadSettings.builder().build()).composeString(TextFiles.read(file));
             if (root.isPresent() && !isNothing(root.get())) reading.section("", root.get());
         } catch (NoSuchFileException e) {
             throw new ConfigException("the configuration file " + file + " does not exist");
@@ -84,7 +86,8 @@ final class ConfigFile {
     private void rules(Node node) {
         for (NodeTuple rule : namesIn(RULES, node)) {
             String pattern = nameOf(rule).getValue();
-            for (NodeTuple setting : namesIn("the rule '" + pattern + "'", rule.getValueNode())) rule(pattern, setting);
+            for (NodeTuple setting : namesIn("the rule '" + pattern + "'", rule.getValueNode()))
+                rule(pattern, "", setting);
         }
     }
 
@@ -94,18 +97,21 @@ final class ConfigFile {
         throw new ConfigException(at(node.getStartMark()) + ": " + what + " must be a list of 'name: value' lines");
     }
 
-    private void rule(String pattern, NodeTuple setting) {
+    private void rule(String pattern, String section, NodeTuple setting) {
         ScalarNode key = nameOf(setting);
+        String name = section + key.getValue();
+        if (section.isEmpty() && setting.getValueNode() instanceof MappingNode nested) {
+            for (NodeTuple each : nested.getValue()) rule(pattern, name + ".", each);
+            return;
+        }
         Origin origin = at(key.getStartMark());
-        if (!(setting.getValueNode() instanceof ScalarNode value) || isNothing(value)) {
-            throw new ConfigException(origin + ": " + key.getValue() + " must be a single value, such as '0, 1s'");
-        }
+        String text = text(name, setting.getValueNode(), origin);
         for (Rule earlier : rules) {
-            if (!earlier.pattern().equals(pattern) || !earlier.setting().equals(key.getValue())) continue;
-            throw new ConfigException(origin + ": " + key.getValue() + " of '" + pattern + "' stands at "
-                    + earlier.origin() + " already");
+            if (!earlier.pattern().equals(pattern) || !earlier.setting().equals(name)) continue;
+            throw new ConfigException(
+                    origin + ": " + name + " of '" + pattern + "' is already set at " + earlier.origin());
         }
-        rules.add(new Rule(pattern, key.getValue(), value.getValue(), origin));
+        rules.add(new Rule(pattern, name, text, origin));
     }
 
     private void entry(String name, ScalarNode key, Node value) {
@@ -120,19 +126,47 @@ final class ConfigFile {
             if (!isNothing(value)) section(name + ".", value); // a section whose lines are all comments is fine
             return;
         }
-        if (SettingKeys.find(name).isEmpty()) throw SettingKeys.unknown(name, origin);
-        if (!(value instanceof ScalarNode scalar)) {
-            throw new ConfigException(origin + ": " + name + " must be a single value");
-        }
-        if (isNothing(value)) throw new ConfigException(origin + ": " + name + " has no value");
-        Entry earlier = entries.put(name, new Entry(scalar.getValue(), origin));
+        if (DeprecatedSettings.findIncludingDeprecated(name).isEmpty()) throw SettingKeys.unknown(name, origin);
+        Entry earlier = entries.put(name, new Entry(text(name, value, origin), origin));
         if (earlier != null) {
-            throw new ConfigException(origin + ": " + name + " stands at " + earlier.origin() + " already");
+            throw new ConfigException(origin + ": " + name + " is already set at " + earlier.origin());
         }
     }
 
+    /** Returns a value as {@code --set} would give it: a sequence becomes comma-separated text. */
+    private static String text(String name, Node value, Origin origin) {
+        boolean isList =
+                SettingKeys.find(name).filter(key -> key.type().isList()).isPresent();
+        if (isList && value instanceof SequenceNode sequence) {
+            return sequence.getValue().stream()
+                    .map(item -> scalar("an item of " + name, item, origin))
+                    .collect(Collectors.joining(", "));
+        }
+        // An empty value is more often a template variable that was not set, so it is an error.
+        boolean isExplicitNull =
+                isNothing(value) && !((ScalarNode) value).getValue().isEmpty();
+        return isExplicitNull && defaultsToNone(name) ? SettingKey.NONE : scalar(name, value, origin);
+    }
+
+    private static boolean defaultsToNone(String name) {
+        return SettingKeys.find(name).filter(SettingKey::isOptional).isPresent()
+                || DestinationSettings.all().stream()
+                        .anyMatch(each ->
+                                each.name().equals(name) && each.defaultText().equals(SettingKey.NONE));
+    }
+
+    private static String scalar(String what, Node value, Origin origin) {
+        if (!(value instanceof ScalarNode scalar)) {
+            throw new ConfigException(origin + ": " + what + " must be a single value");
+        }
+        if (isNothing(value)) throw new ConfigException(origin + ": " + what + " has no value");
+        return scalar.getValue().replaceFirst("\\n\\z", ""); // a block scalar ends with a line break
+    }
+
     private static boolean isNothing(Node node) {
-        return Tag.NULL.equals(node.getTag());
+        return node instanceof ScalarNode scalar
+                && scalar.isPlain()
+                && scalar.getValue().matches("|~|null|Null|NULL");
     }
 
     private Origin at(Optional<Mark> mark) {

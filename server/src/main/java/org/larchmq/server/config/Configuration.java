@@ -31,6 +31,8 @@ import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
+import org.larchmq.message.TextValues;
+import org.larchmq.message.Units;
 import org.larchmq.server.security.SecuritySettings;
 import org.larchmq.server.security.SubjectPattern;
 import org.larchmq.tls.Password;
@@ -53,6 +55,11 @@ public final class Configuration {
         /** Returns the text for logs and lists. A JDBC URL is cut after its driver, since each has a password in another place. */
         public String shown() {
             return text.replaceFirst("(?s)^(jdbc:\\w*:?).*", "$1...");
+        }
+
+        /** Like {@link #shown}, but the HTTP API reports an optional setting that is off as "auto". */
+        public String shownInApi() {
+            return key.isOptional() && text.equals(SettingKey.NONE) ? SettingKey.AUTO : shown();
         }
     }
 
@@ -85,11 +92,16 @@ public final class Configuration {
     private record Parsed(Value value, Object parsed) {}
 
     private static final int TLS_PORT_AFTER_PLAIN = 3;
+    private static final int MIN_HEARTBEAT_MILLIS = 100;
 
     private final Map<SettingKey, Parsed> values = new LinkedHashMap<>();
     private final List<Rule> rules = new ArrayList<>();
+    private final DeprecatedSettings deprecated = new DeprecatedSettings();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, String> environment;
 
-    private Configuration() {
+    private Configuration(Map<String, String> environment) {
+        this.environment = environment;
         for (SettingKey key : SettingKeys.all()) put(key, key.defaultText(), Origin.DEFAULT);
     }
 
@@ -100,11 +112,41 @@ public final class Configuration {
      * @throws ConfigException for an unknown setting or a value that is not of its type
      */
     public static Configuration load(Optional<Path> file, Map<String, String> environment, List<Given> given) {
-        Configuration configuration = new Configuration();
+        Configuration configuration = new Configuration(environment);
         if (file.isPresent()) configuration.takeFile(file.get());
-        configuration.takeEnvironment(environment);
+        configuration.takeEnvironment();
         for (Given setting : given) configuration.put(setting.name(), setting.text(), setting.origin());
+        configuration.translateRedeliveryBackOff();
+        configuration.raiseShortHeartbeat();
         return configuration;
+    }
+
+    /** Deprecated settings and values that are in use, each with its origin and replacement. */
+    public List<String> warnings() {
+        return Collections.unmodifiableList(warnings);
+    }
+
+    private void translateRedeliveryBackOff() {
+        List<Value> given = deprecated.given();
+        if (given.isEmpty()) return;
+        String delays = deprecated.redeliveryDelays();
+        boolean applies =
+                values.get(SettingKeys.REDELIVERY_DELAYS).value().origin().equals(Origin.DEFAULT);
+        if (applies) put(SettingKeys.REDELIVERY_DELAYS, delays, given.get(0).origin());
+        String advice = applies
+                ? ". Remedy: replace it with redelivery.delays: " + delays
+                : ", and ignored because redelivery.delays is set. Remedy: remove it";
+        for (Value value : given)
+            warnings.add(value.origin() + ": " + value.key().name() + " is deprecated" + advice);
+    }
+
+    private void raiseShortHeartbeat() {
+        long millis = number(SettingKeys.HEARTBEAT);
+        if (millis == 0 || millis >= MIN_HEARTBEAT_MILLIS) return;
+        Origin origin = values.get(SettingKeys.HEARTBEAT).value().origin();
+        String minimum = Units.duration(MIN_HEARTBEAT_MILLIS);
+        put(SettingKeys.HEARTBEAT, minimum, origin);
+        warnings.add(origin + ": network.heartbeat below " + minimum + " is deprecated; using " + minimum);
     }
 
     /** What the file sets for some destinations, in its order. */
@@ -220,7 +262,7 @@ public final class Configuration {
     }
 
     private List<String> list(SettingKey key) {
-        return textOrEmpty(key).isEmpty() ? List.of() : List.of(text(key).split(" *, *"));
+        return TextValues.list(textOrEmpty(key));
     }
 
     /** @throws ConfigException as {@link #brokerSettings} does */
@@ -263,19 +305,20 @@ public final class Configuration {
             return new TlsSettings(port, null, ClientCertificates.NO, insecure);
         }
         Path password = file(SettingKeys.TLS_KEY_PASSWORD, dataDirectory);
+        Path trustPassword = file(SettingKeys.TLS_TRUST_PASSWORD, dataDirectory);
         TlsFiles files = new TlsFiles(
                 certificate,
                 file(SettingKeys.TLS_KEY, dataDirectory),
                 password == null ? Password.NONE : Password.inFile(password),
                 file(SettingKeys.TLS_TRUST, dataDirectory),
-                Password.NONE);
+                trustPassword == null ? Password.NONE : Password.inFile(trustPassword));
         var clients = (ClientCertificates) parsed(SettingKeys.CLIENT_CERTIFICATES);
         return new TlsSettings(port, files, clients, insecure, isOn(SettingKeys.PACE_HANDSHAKES));
     }
 
     /** Whoever has set it believes that there is TLS. */
     private void checkIsDefault(SettingKey key) {
-        if (values.get(key).value().text().equals(key.defaultText())) return;
+        if (parsed(key).equals(key.takesAuto() ? SettingKey.AUTO : key.type().parse(key.defaultText()))) return;
         throw new IllegalArgumentException(key.name() + " needs tls.certificate, and that is not set");
     }
 
@@ -336,7 +379,9 @@ public final class Configuration {
     private void takeFile(Path file) {
         ConfigFile.Contents contents = ConfigFile.read(file);
         contents.entries().forEach((name, entry) -> put(name, entry.text(), entry.origin()));
-        for (Rule rule : contents.rules()) {
+        for (Rule written : contents.rules()) {
+            String text = Placeholders.substitute(written.setting(), written.text(), written.origin(), environment);
+            Rule rule = new Rule(written.pattern(), written.setting(), text, written.origin());
             try {
                 DestinationRules.parse(Map.of(rule.pattern(), Map.of(rule.setting(), rule.text())));
                 SettingPatterns.check(rule.pattern());
@@ -347,7 +392,7 @@ public final class Configuration {
         }
     }
 
-    private void takeEnvironment(Map<String, String> environment) {
+    private void takeEnvironment() {
         environment.keySet().stream()
                 .filter(variable -> variable.startsWith(ENVIRONMENT_PREFIX))
                 .sorted()
@@ -355,7 +400,7 @@ public final class Configuration {
     }
 
     private static SettingKey keyOf(String variable) {
-        return SettingKeys.all().stream()
+        return DeprecatedSettings.allIncludingDeprecated()
                 .filter(key -> key.environmentVariable().equals(variable))
                 .findFirst()
                 .orElseThrow(() -> SettingKeys.unknown(
@@ -366,16 +411,22 @@ public final class Configuration {
     }
 
     private void put(String name, String text, Origin origin) {
-        put(SettingKeys.find(name).orElseThrow(() -> SettingKeys.unknown(name, origin)), text, origin);
+        put(
+                DeprecatedSettings.findIncludingDeprecated(name).orElseThrow(() -> SettingKeys.unknown(name, origin)),
+                text,
+                origin);
     }
 
-    private void put(SettingKey key, String text, Origin origin) {
-        boolean automatic = key.takesAuto() && text.equals(SettingKey.AUTO);
+    private void put(SettingKey key, String written, Origin origin) {
+        String text = Placeholders.substitute(key.name(), written, origin, environment);
+        boolean automatic = key.isUnset(text);
         try {
             Object parsed = automatic ? SettingKey.AUTO : key.type().parse(text);
-            values.put(key, new Parsed(new Value(key, text, origin), parsed));
+            Value value =
+                    new Value(key, automatic ? key.defaultText() : key.type().normalized(text), origin);
+            if (!deprecated.accept(value)) values.put(key, new Parsed(value, parsed));
         } catch (IllegalArgumentException e) {
-            String orAuto = key.takesAuto() ? ", or auto" : "";
+            String orAuto = key.takesAuto() ? ", or " + key.defaultText() : "";
             throw new ConfigException(
                     "%s: %s %s%s; it is '%s'".formatted(origin, key.name(), e.getMessage(), orAuto, text));
         }
@@ -418,7 +469,7 @@ public final class Configuration {
             if (value.key().type() == SettingType.SIZE) unit = " (in bytes)";
             if (value.key().type() == SettingType.DURATION) unit = " (in milliseconds)";
             return new ConfigException(
-                    "%s: %s%s; it is given as '%s'".formatted(value.origin(), message, unit, value.text()));
+                    "%s: %s%s; it is given as '%s'".formatted(value.origin(), message, unit, value.shown()));
         }
         return new ConfigException(message);
     }

@@ -67,7 +67,7 @@ public final class SettingDocs {
     }
 
     private static String meaningWithAuto(SettingKey key) {
-        return key.takesAuto() ? key.meaning() + " auto " + key.automatic() + "." : key.meaning();
+        return key.takesAuto() ? key.meaning() + " " + key.defaultText() + ": " + key.automatic() + "." : key.meaning();
     }
 
     private static List<String> wrap(String text) {

@@ -1,6 +1,7 @@
 package org.larchmq.server.config;
 
 import java.util.Objects;
+import org.larchmq.message.TextValues;
 
 /**
  * One setting.
@@ -13,6 +14,7 @@ import java.util.Objects;
  */
 public record SettingKey(String name, SettingType type, String automatic, String defaultText, String meaning) {
     static final String AUTO = "auto";
+    static final String NONE = "none";
 
     public SettingKey {
         Objects.requireNonNull(type, "type");
@@ -37,5 +39,18 @@ public record SettingKey(String name, SettingType type, String automatic, String
 
     boolean takesAuto() {
         return !automatic.isEmpty();
+    }
+
+    /** Whether the setting is off unless it is given. Its default is written "none"; "auto" is accepted for that too. */
+    boolean isOptional() {
+        return takesAuto() && defaultText.equals(NONE);
+    }
+
+    /** Whether a value selects the default of an automatic or optional setting. */
+    boolean isUnset(String text) {
+        if (!takesAuto()) return false;
+        if (type == SettingType.LIST && TextValues.list(text).isEmpty()) return true;
+        if (isOptional()) return text.equals(NONE) || text.equals(AUTO); // names are case-sensitive
+        return text.equalsIgnoreCase(AUTO);
     }
 }

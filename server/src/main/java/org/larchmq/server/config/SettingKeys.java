@@ -5,6 +5,7 @@ import static org.larchmq.server.config.SettingType.COMPRESSIONS;
 import static org.larchmq.server.config.SettingType.DURATION;
 import static org.larchmq.server.config.SettingType.DURATIONS;
 import static org.larchmq.server.config.SettingType.FLUSH;
+import static org.larchmq.server.config.SettingType.LIST;
 import static org.larchmq.server.config.SettingType.SIZE;
 import static org.larchmq.server.config.SettingType.SWITCH;
 import static org.larchmq.server.config.SettingType.TEXT;
@@ -98,7 +99,7 @@ public final class SettingKeys {
             "How clients that ask for it may compress the bodies of messages they send; none: they send them as they are."
                     + " Whoever receives such messages needs the library.");
 
-    static final SettingKey TLS_CERTIFICATE = auto(
+    static final SettingKey TLS_CERTIFICATE = optional(
             "tls.certificate",
             TEXT,
             "has none, and so no TLS",
@@ -111,12 +112,17 @@ public final class SettingKeys {
             "looks for it in the file of the certificate",
             "File of the certificate's private key: PKCS#8 in PEM, also encrypted.");
     static final SettingKey TLS_KEY_PASSWORD =
-            auto("tls.keyPasswordFile", TEXT, "has none", "File with the password of an encrypted key.");
-    static final SettingKey TLS_TRUST = auto(
+            optional("tls.keyPasswordFile", TEXT, "has none", "File with the password of an encrypted key.");
+    static final SettingKey TLS_TRUST = optional(
             "tls.trust",
             TEXT,
             "trusts none",
             "File of the certificates that those of clients and of other brokers must be, or be signed with.");
+    static final SettingKey TLS_TRUST_PASSWORD = optional(
+            "tls.trustPasswordFile",
+            TEXT,
+            "no password",
+            "File that contains the password of a PKCS12 or JKS trust store.");
     static final SettingKey CLIENT_CERTIFICATES = key(
             "tls.clientCertificates",
             CERTIFICATES,
@@ -128,7 +134,7 @@ public final class SettingKeys {
             TlsSettings.NONE.paceHandshakes(),
             "Whether an address has to wait whose handshakes lead to no login. Switch it off behind a load balancer that"
                     + " hides the addresses of clients and has limits of its own.");
-    static final SettingKey USER_FROM_SUBJECT = auto(
+    static final SettingKey USER_FROM_SUBJECT = optional(
             "tls.userFromSubject",
             TEXT,
             "has every client log in with a password",
@@ -270,15 +276,15 @@ public final class SettingKeys {
             "Half messages that may wait for a decision; the next one is refused with an error."
                     + " Beyond it a tenth more is kept for destinations that have less than a thousandth of it.");
 
-    static final SettingKey CLUSTER_NAME = auto(
+    static final SettingKey CLUSTER_NAME = optional(
             "cluster.name",
             TEXT,
             "is for a broker that stands alone",
             "Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is begun and"
                     + " joined stands in docs/operate/cluster.md.");
-    static final SettingKey CLUSTER_SEEDS = auto(
+    static final SettingKey CLUSTER_SEEDS = optional(
             "cluster.seeds",
-            TEXT,
+            LIST,
             "names none",
             "Addresses of brokers of the cluster, as host:port with commas between them: where this one asks for the"
                     + " others.");
@@ -299,7 +305,7 @@ public final class SettingKeys {
             "HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for TLS.");
     static final SettingKey CLUSTER_MEMBERS = auto(
             "cluster.members",
-            TEXT,
+            LIST,
             "asks for exactly the names of this broker's own certificate",
             "Host names and addresses, with commas between them, of which the certificate of a broker or of a cluster command"
                     + " needs one; *.example.com stands for one label.");
@@ -315,9 +321,9 @@ public final class SettingKeys {
             "How brokers are found beside cluster.seeds: seeds for no other way, dns:NAME for the addresses of a name, or the"
                     + " JDBC URL of a database whose driver is in lib/.");
     static final SettingKey DISCOVERY_USER =
-            auto("cluster.discoveryUser", TEXT, "has none", "User of the database of cluster.discovery.");
+            optional("cluster.discoveryUser", TEXT, "has none", "User of the database of cluster.discovery.");
     static final SettingKey DISCOVERY_PASSWORD =
-            auto("cluster.discoveryPasswordFile", TEXT, "has none", "File with the password of that user.");
+            optional("cluster.discoveryPasswordFile", TEXT, "has none", "File with the password of that user.");
     static final SettingKey CLUSTER_REPLICAS = key(
             "cluster.replicas",
             WHOLE_NUMBER,
@@ -356,7 +362,7 @@ public final class SettingKeys {
                     + " within a second. A cluster reads it once, and then keeps them in its log.");
     static final SettingKey MECHANISMS = key(
             "security.mechanisms",
-            TEXT,
+            LIST,
             "SCRAM-SHA-256,PLAIN",
             "How messaging clients may prove their passwords. PLAIN sends the password, and is taken only over TLS or"
                     + " loopback.");
@@ -375,7 +381,14 @@ public final class SettingKeys {
 
     /** What would have no effect without tls.certificate. */
     static final List<SettingKey> ONLY_WITH_CERTIFICATE = List.of(
-            TLS_PORT, TLS_KEY, TLS_KEY_PASSWORD, TLS_TRUST, CLIENT_CERTIFICATES, PACE_HANDSHAKES, CLUSTER_MEMBERS);
+            TLS_PORT,
+            TLS_KEY,
+            TLS_KEY_PASSWORD,
+            TLS_TRUST,
+            TLS_TRUST_PASSWORD,
+            CLIENT_CERTIFICATES,
+            PACE_HANDSHAKES,
+            CLUSTER_MEMBERS);
 
     private static final List<SettingKey> ALL = Collections.unmodifiableList(TABLE);
 
@@ -420,6 +433,10 @@ public final class SettingKeys {
 
     private static SettingKey auto(String name, SettingType type, String automatic, String meaning) {
         return add(new SettingKey(name, type, automatic, SettingKey.AUTO, meaning));
+    }
+
+    private static SettingKey optional(String name, SettingType type, String ifNone, String meaning) {
+        return add(new SettingKey(name, type, ifNone, SettingKey.NONE, meaning));
     }
 
     private static SettingKey add(SettingKey key) {

@@ -1,6 +1,6 @@
 package org.larchmq.server.config;
 
-/** Catches the wildcards of permissions in the pattern of a setting, where they would be text and match nothing. */
+/** Rejects wildcards that a setting's pattern would treat as literal text, so that it would match nothing. */
 public final class SettingPatterns {
     private static final String REST = "(?s)\\.?#(\\..*)?$";
     private static final String USER = "${user}";
@@ -13,14 +13,16 @@ public final class SettingPatterns {
      * @throws IllegalArgumentException a sentence with the pattern that was probably meant
      */
     public static String check(String pattern) {
-        String meant = pattern.replaceFirst(REST, ".>").replace("://.>", "://>");
-        if (!meant.equals(pattern)) throw refusal(pattern, "#", meant);
-        if (pattern.contains(USER)) throw refusal(pattern, USER, pattern.replaceAll("[^./]*\\$\\{user}[^.]*", "*"));
+        String meant = pattern.replaceFirst(REST, ".#").replace("://.#", "://#");
+        if (!meant.equals(pattern)) {
+            throw new IllegalArgumentException(
+                    "'" + pattern + "' has '#' in the wrong place; make it the whole last word: '" + meant + "'");
+        }
+        if (pattern.contains(USER)) {
+            throw new IllegalArgumentException(
+                    "'" + pattern + "' has '" + USER + "', which only permissions support; for a setting, write '"
+                            + pattern.replaceAll("[^./]*\\$\\{user}[^.]*", "*") + "'");
+        }
         return pattern;
-    }
-
-    private static IllegalArgumentException refusal(String pattern, String wildcard, String meant) {
-        return new IllegalArgumentException("'" + pattern + "' has '" + wildcard
-                + "', which is a wildcard of permissions only; for a setting, write '" + meant + "'");
     }
 }

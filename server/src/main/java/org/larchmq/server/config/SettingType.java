@@ -5,11 +5,13 @@ import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.message.Compression;
+import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
 
 /** What a setting's value may be, and how its text is read. */
 public enum SettingType {
     TEXT("text"),
+    LIST("list"),
     WHOLE_NUMBER("whole number"),
     SWITCH("true or false"),
     SIZE("size"),
@@ -24,6 +26,11 @@ public enum SettingType {
 
     SettingType(String words) {
         this.words = words;
+    }
+
+    /** Whether a YAML sequence may be given in place of comma-separated text. */
+    boolean isList() {
+        return this == LIST || this == DURATIONS || this == COMPRESSIONS;
     }
 
     /** For documentation. */
@@ -41,34 +48,34 @@ public enum SettingType {
             case TEXT:
                 if (text.isBlank()) throw new IllegalArgumentException("must not be empty");
                 return text;
+            case LIST:
+                if (TextValues.list(text).isEmpty()) throw new IllegalArgumentException("must not be empty");
+                return text;
             case WHOLE_NUMBER:
-                if (!text.matches("-?\\d{1,18}")) throw new IllegalArgumentException("must be a whole number");
-                return Long.parseLong(text);
+                return TextValues.wholeNumber(text);
             case SWITCH:
-                if (!text.equals("true") && !text.equals("false")) {
-                    throw new IllegalArgumentException("must be true or false");
-                }
-                return text.equals("true");
+                return TextValues.bool(text);
             case SIZE:
                 return Units.sizeBytes(text);
             case DURATION:
                 return Units.durationMillis(text);
             case DURATIONS:
-                for (String duration : text.split(",", -1)) Units.durationMillis(duration.strip());
+                for (String duration : TextValues.list(text)) Units.durationMillis(duration);
                 return text;
             case FLUSH:
                 for (Flush flush : Flush.values()) {
-                    if (flush.name().toLowerCase(Locale.ROOT).equals(text)) return flush;
+                    if (TextValues.isKeyword(text, flush.name())) return flush;
                 }
                 throw new IllegalArgumentException("must be sync or async");
             case UNDECIDED:
                 for (Undecided undecided : Undecided.values()) {
-                    if (undecided.text().equals(text)) return undecided;
+                    if (TextValues.isKeyword(text, undecided.text())) return undecided;
                 }
                 throw new IllegalArgumentException("must be deadLetter, keep or rollback");
             case CERTIFICATES:
+                if (TextValues.isKeyword(text, "false")) return ClientCertificates.NO; // YAML 1.1 tools rewrite "no"
                 for (ClientCertificates shown : ClientCertificates.values()) {
-                    if (shown.name().toLowerCase(Locale.ROOT).equals(text)) return shown;
+                    if (TextValues.isKeyword(text, shown.name())) return shown;
                 }
                 throw new IllegalArgumentException("must be no, asked or required");
             case COMPRESSIONS:
@@ -80,6 +87,12 @@ public enum SettingType {
             default:
                 throw new AssertionError("no rule for " + this);
         }
+    }
+
+    /** Returns booleans and keywords in their documented spelling, and other values as they were written. */
+    String normalized(String text) {
+        Object value = parse(text);
+        return value instanceof Boolean || value instanceof Enum ? format(value) : text;
     }
 
     /** The text that {@link #parse} reads as this value. */

@@ -62,7 +62,8 @@ public final class LiveSettings {
                     name,
                     new Setting(
                             value.text(),
-                            new SettingView(name, value.shown(), value.origin().text())));
+                            new SettingView(
+                                    name, value.shownInApi(), value.origin().text())));
         }
         for (Configuration.Rule rule : configuration.rules()) {
             String name = rule.pattern() + " " + rule.setting();

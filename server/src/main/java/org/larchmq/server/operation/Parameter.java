@@ -1,13 +1,15 @@
 package org.larchmq.server.operation;
 
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.larchmq.message.Instants;
 import org.larchmq.message.Names;
+import org.larchmq.message.TextValues;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -86,7 +88,13 @@ public record Parameter<T>(
                 description,
                 Json.of("type", "boolean"),
                 false,
-                value -> Map.of("true", true, "false", false).get(value.toString()),
+                value -> {
+                    try {
+                        return value instanceof Number ? null : TextValues.bool(value.toString());
+                    } catch (IllegalArgumentException e) {
+                        return null;
+                    }
+                },
                 "true or false");
     }
 
@@ -98,12 +106,25 @@ public record Parameter<T>(
                 description,
                 Json.of("type", "string", "enum", List.copyOf(byWord.keySet())),
                 null,
-                byWord::get,
+                value -> byWord.keySet().stream()
+                        .filter(word -> TextValues.isKeyword(value.toString(), word))
+                        .findFirst()
+                        .map(byWord::get)
+                        .orElse(null),
                 "one of " + String.join(", ", byWord.keySet()));
     }
 
-    /** A point in time, as ms since 1970. */
+    /** A point in time, as ms since 1970. A duration means that long ago. */
     static Parameter<Long> time(String name, String description) {
+        return time(name, description, Instants.Direction.PAST);
+    }
+
+    /** Like {@link #time(String, String)}, but a duration means that long from now. */
+    static Parameter<Long> futureTime(String name, String description) {
+        return time(name, description, Instants.Direction.FUTURE);
+    }
+
+    private static Parameter<Long> time(String name, String description, Instants.Direction direction) {
         return new Parameter<>(
                 name,
                 description,
@@ -111,12 +132,14 @@ public record Parameter<T>(
                 null,
                 value -> {
                     try {
-                        return Instant.parse(value.toString()).toEpochMilli();
-                    } catch (DateTimeParseException | ArithmeticException e) {
+                        return Instants.parse(value.toString(), ZonedDateTime.now(), direction)
+                                .map(Instant::toEpochMilli)
+                                .orElse(null);
+                    } catch (ArithmeticException e) {
                         return null;
                     }
                 },
-                "a time such as 2030-01-31T08:00:00Z");
+                "a time such as 2030-01-31T08:00:00Z, a local date or time such as '2030-01-31 08:00', or a duration such as 10min");
     }
 
     static Parameter<List<String>> texts(String name, String description) {

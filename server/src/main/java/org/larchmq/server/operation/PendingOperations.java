@@ -31,14 +31,16 @@ final class PendingOperations {
     private static final Parameter<Optional<Address>> TO = Parameter.address(
                     "destination", "Only messages to this queue, or topic://NAME.")
             .optional();
-    private static final Parameter<Optional<Long>> FROM =
-            Parameter.time("from", "Only messages due at this time or later.").optional();
-    private static final Parameter<Optional<Long>> BEFORE =
-            Parameter.time("before", "Only messages due before this time.").optional();
+    private static final Parameter<Optional<Long>> FROM = Parameter.futureTime(
+                    "from", "Only messages due at this time or later.")
+            .optional();
+    private static final Parameter<Optional<Long>> BEFORE = Parameter.futureTime(
+                    "before", "Only messages due before this time.")
+            .optional();
     private static final Parameter<String> MESSAGE = Parameter.text("id", "The JMSMessageID.");
     private static final Parameter<Optional<String>> ONE = MESSAGE.optional();
     private static final Parameter<Long> DUE =
-            Parameter.time("due", "The new delivery time, such as 2030-01-31T08:00:00Z.");
+            Parameter.futureTime("due", "The new delivery time, such as 2030-01-31T08:00:00Z.");
     private static final Parameter<String> TRANSACTION =
             Parameter.text("id", "The branch or half message, as list shows it.");
     private static final Parameter<String> OWNER =

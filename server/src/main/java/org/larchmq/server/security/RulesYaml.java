@@ -13,6 +13,7 @@ import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.message.TextValues;
 import org.larchmq.scram.ScramVerifier;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -85,12 +86,15 @@ final class RulesYaml {
     private static Map<String, Object> section(Object node, String what, String... keys) {
         Map<String, Object> values = new LinkedHashMap<>();
         if (node instanceof Map<?, ?> map) map.forEach((key, value) -> values.put(String.valueOf(key), value));
-        else if (node != null && !node.equals(""))
-            throw new IllegalArgumentException(what + " must consist of 'name: value' lines");
+        else if (!isNull(node)) throw new IllegalArgumentException(what + " must consist of 'name: value' lines");
         if (keys.length > 0 && !List.of(keys).containsAll(values.keySet())) {
             throw new IllegalArgumentException(what + " may only have " + String.join(", ", keys));
         }
         return values;
+    }
+
+    private static boolean isNull(Object node) {
+        return node == null || node instanceof String text && text.matches("|~|null|Null|NULL");
     }
 
     private static Role role(String name, Object node) {
@@ -105,7 +109,7 @@ final class RulesYaml {
         if (node == null || node.equals("")) return List.of();
         if (node instanceof List<?> items)
             return items.stream().map(String::valueOf).toList();
-        return List.of(node.toString().split(" *, *"));
+        return TextValues.list(node.toString());
     }
 
     private static User user(String name, Object node) {
@@ -120,7 +124,7 @@ final class RulesYaml {
             Object verifier = fields.get("verifier");
             return new User(
                     name,
-                    verifier == null
+                    isNull(verifier)
                             ? ""
                             : ScramVerifier.parse(verifier.toString()).text(),
                     Set.copyOf(list(fields.get("roles"))),

@@ -2,6 +2,7 @@ package org.larchmq.server.security;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.RuleStore;
+import org.larchmq.message.TextFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,9 +87,11 @@ public final class UsersFile implements RuleStore {
 
     private AccessRules read() {
         try {
-            String text = Files.readString(file);
+            String text = TextFiles.read(file);
             hasOldHashes = text.contains(RulesYaml.OLD_HASH);
             return RulesYaml.parse(text);
+        } catch (CharacterCodingException e) {
+            throw new UsersFileException("the users file " + file + " is not UTF-8 text. Remedy: save it as UTF-8");
         } catch (IOException e) {
             throw new UsersFileException("the users file " + file + " cannot be read: " + e
                     + ". Remedy: restore it, and let the broker's user read it");

@@ -8,23 +8,26 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.broker.access.NamePattern;
+import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.server.AdministeredBroker;
 
-/** Permissions have # for the rest of a name, and settings have >. The other one is refused with the remedy. */
+/** Settings, permissions and metrics accept the same wildcards. */
 class WildcardsTest {
     @TempDir
     private Path data;
 
     @Test
-    void aSettingRefusesTheWildcardsOfPermissions() throws Exception {
+    void aSettingRefusesMisplacedWildcards() throws Exception {
         try (var broker = new AdministeredBroker(data).start()) {
             Map.of(
-                            "orders.#",
-                            "'queue://orders.>'",
-                            "topic://#",
-                            "'topic://>'",
+                            "orders.#.eu",
+                            "'queue://orders.#'",
                             "orders#",
-                            "'queue://orders.>'",
+                            "'queue://orders.#'",
                             "inbox.${user}",
                             "'queue://inbox.*'")
                     .forEach((pattern, meant) -> assertThat(
@@ -38,26 +41,47 @@ class WildcardsTest {
     @Test
     void aRuleInTheFileRefusesThemToo() throws Exception {
         Path file = Files.writeString(
-                data.resolve("larchmq.yaml"), "destinations.rules:\n  \"queue://orders.#\":\n    paused: true\n");
+                data.resolve("larchmq.yaml"), "destinations.rules:\n  \"queue://orders#\":\n    paused: true\n");
         assertThat(AdministeredBroker.run("config", "--config", file.toString()).err())
-                .contains("larchmq.yaml:", "'queue://orders.>'");
+                .contains("larchmq.yaml:", "'queue://orders.#'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.*, a.b",
+        "a.>, a.b a.b.c",
+        "a.#, a a.b a.b.c",
+        "*.b.#, a.b a.b.c",
+        ">, a ab a.b a.b.c",
+        "'#', a ab a.b a.b.c"
+    })
+    void settingsAndPermissionsMatchTheSameNames(String pattern, String expected) {
+        List<String> names = List.of("a", "ab", "a.b", "a.b.c");
+        var setting = DestinationPattern.parse("queue://" + pattern);
+        var permission = NamePattern.parse(pattern);
+        assertThat(names).filteredOn(name -> setting.matches(false, name)).containsExactly(expected.split(" "));
+        assertThat(names)
+                .filteredOn(name -> permission.matches(DestinationKind.QUEUE, name, ""))
+                .containsExactly(expected.split(" "));
+        assertThat(permission.canonicalText()).doesNotContain(">");
+        assertThat(NamePattern.parse(permission.canonicalText())).isEqualTo(permission);
     }
 
     @Test
-    void permissionsAndMetricsRefuseTheWildcardOfSettings() throws Exception {
+    void commandsAndMetricsAcceptBothWildcards() throws Exception {
         try (var broker = new AdministeredBroker(data).start()) {
-            for (String pattern : List.of("orders.>", "orders>")) {
-                assertThat(broker.larchmq("permission", "grant", "everybody", "send", pattern)
-                                .err())
-                        .contains("write '#'");
-                assertThat(broker.http(
-                                        "GET",
-                                        "/metrics?destination=" + pattern.replace(">", "%3E"),
-                                        "Bearer " + broker.owner,
-                                        "")
-                                .body())
-                        .contains("write '#'");
-            }
+            broker.call("destination create", "destination", "orders.eu");
+            broker.call("destination set", "destination", "orders.#", "setting", "limit.age", "value", "PT5M");
+            assertThat(broker.larchmq("destination", "show", "orders.eu").out()).containsPattern("limit.age +5min");
+            assertThat(broker.larchmq("permission", "grant", "everybody", "send", "orders.>")
+                            .exitCode())
+                    .isZero();
+            assertThat(broker.http("GET", "/metrics?destination=orders.%3E", "Bearer " + broker.owner, "")
+                            .body())
+                    .contains("orders.eu");
+
+            broker.call("destination create", "destination", "orders.#");
+            assertThat(broker.larchmq("destination", "pause", "orders.#").err()).contains("has a wildcard in its name");
         }
     }
 }

@@ -41,7 +41,7 @@ class ConfigFileTest {
 
     @Test
     void aSettingThatStandsTwiceIsRefusedWithBothLines() {
-        assertRefused("network:\n  port: 1\nnetwork.port: 2\n", ":3: network.port stands at " + file + ":2 already");
+        assertRefused("network:\n  port: 1\nnetwork.port: 2\n", ":3: network.port is already set at " + file + ":2");
     }
 
     @Test
@@ -73,7 +73,7 @@ class ConfigFileTest {
         assertRefused("destinations.rules:\n  queue://a:\n    ordering: [a]\n", ":3: ordering must be a single value");
         assertRefused(
                 "destinations.rules:\n  queue://a:\n    ordering: key\n    ordering: none\n",
-                ":4: ordering of 'queue://a' stands at " + file + ":3 already");
+                ":4: ordering of 'queue://a' is already set at " + file + ":3");
     }
 
     @Test

@@ -67,6 +67,7 @@ class ConfigurationTest {
         texts.put("tls.key", "/key.pem");
         texts.put("tls.keyPasswordFile", "/password");
         texts.put("tls.trust", "/trust.pem");
+        texts.put("tls.trustPasswordFile", "/trust-password");
         texts.put("tls.clientCertificates", "required");
         texts.put("tls.paceHandshakes", "false");
         texts.put("tls.userFromSubject", "CN=${user}");
@@ -152,6 +153,7 @@ class ConfigurationTest {
                         tls.files().trust()))
                 .containsExactly(Path.of("/certificate.pem"), Path.of("/key.pem"), Path.of("/trust.pem"));
         assertThatThrownBy(() -> tls.files().keyPassword().read()).hasMessageContaining("/password");
+        assertThat(tls.files().trustPassword()).isEqualTo(Password.inFile(Path.of("/trust-password")));
         assertThat(settings.transactional()).isEqualTo(new HalfSettings(51, 52, 53, Undecided.KEEP, 54));
         assertThat(configuration.cluster(true))
                 .contains(new ClusterSettings(
@@ -231,8 +233,8 @@ class ConfigurationTest {
                 .hasMessageEndingWith("it is '32'");
         assertThatThrownBy(() -> load(Optional.empty(), Map.of("store.flush", "fast")))
                 .hasMessage("--set: store.flush must be sync or async; it is 'fast'");
-        assertThatThrownBy(() -> load(Optional.empty(), Map.of("security.anonymous", "yes")))
-                .hasMessage("--set: security.anonymous must be true or false; it is 'yes'");
+        assertThatThrownBy(() -> load(Optional.empty(), Map.of("security.anonymous", "maybe")))
+                .hasMessage("--set: security.anonymous must be true or false; it is 'maybe'");
         assertThatThrownBy(() -> load(Optional.empty(), Map.of("network.port", "80a")))
                 .hasMessage("--set: network.port must be a whole number; it is '80a'");
         assertThatThrownBy(() -> load(Optional.empty(), Map.of("redelivery.deadLetterQueue", " ")))
@@ -287,7 +289,7 @@ class ConfigurationTest {
                 case SIZE -> "8388607TiB";
                 case DURATION -> "999999999d";
                 case DURATIONS -> "";
-                case TEXT, SWITCH, FLUSH, UNDECIDED, CERTIFICATES, COMPRESSIONS -> "";
+                case TEXT, LIST, SWITCH, FLUSH, UNDECIDED, CERTIFICATES, COMPRESSIONS -> "";
             };
             if (absurd.isEmpty()) continue;
             Map<String, String> texts = Map.of("cluster.name", "shop", key.name(), absurd);
