@@ -1897,7 +1897,7 @@ paths:
         in: query
         required: true
         schema:
-          description: The name of the queue; with a client id, of a subscription.
+          description: The name of the queue; with a client id, of a subscription; topic://NAME for unnamed subscribers.
           type: string
           maxLength: 8192
       - name: client
@@ -1949,7 +1949,7 @@ paths:
               - key
               properties:
                 queue:
-                  description: The name of the queue; with a client id, of a subscription.
+                  description: The name of the queue; with a client id, of a subscription; topic://NAME for unnamed subscribers.
                   type: string
                   maxLength: 8192
                 key:
@@ -1986,7 +1986,7 @@ paths:
               - key
               properties:
                 queue:
-                  description: The name of the queue; with a client id, of a subscription.
+                  description: The name of the queue; with a client id, of a subscription; topic://NAME for unnamed subscribers.
                   type: string
                   maxLength: 8192
                 key:

@@ -149,7 +149,7 @@ public final class Administrator {
     }
 
     public Page<KeyView> keys(KeyOwner owner, int after, int limit) {
-        return keys.list(owner.in(shard.state()), after, limit);
+        return keys.list(owner.allIn(shard.state()), after, limit);
     }
 
     /** Every setting of a destination, which need not exist, with its origin. */

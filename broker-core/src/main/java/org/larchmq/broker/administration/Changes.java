@@ -24,6 +24,7 @@ import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -122,7 +123,8 @@ public final class Changes {
 
     /** Makes one step of a change of many messages; see {@link MessageChanges#run}. */
     public CompletableFuture<MessageChanges.Step> messages(MessageChanges.Request request, String from, int most) {
-        return committed(() -> new MessageChanges(state, dispatcher).run(request, from, most));
+        return committed(
+                () -> new MessageChanges(state, dispatcher, rooms.guard().backlogs()).run(request, from, most));
     }
 
     /** Sends an encoded message to a destination that exists, within the limits that hold for clients. */
@@ -142,8 +144,10 @@ public final class Changes {
     /** Lets a key that rests after a failure go on, with its first message or without. */
     public CompletableFuture<Answer> decideKey(KeyOwner owner, String key, boolean deadLetters) {
         return done(() -> {
-            if (deadLetters) keys.deadLetter(owner.in(state), key);
-            else keys.retry(owner.in(state), key);
+            for (Subscription subscription : keys.blockedOn(owner.allIn(state), key)) {
+                if (deadLetters) keys.deadLetter(subscription, key);
+                else keys.retry(subscription, key);
+            }
         });
     }
 

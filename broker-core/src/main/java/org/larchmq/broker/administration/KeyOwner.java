@@ -1,5 +1,6 @@
 package org.larchmq.broker.administration;
 
+import java.util.List;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -10,8 +11,26 @@ import org.larchmq.message.ProtocolException;
  * The queue, or the subscription of a topic, whose keys (JMSXGroupID) are meant.
  *
  * @param client client id of a subscription; empty for none
+ * @param isTopic whether the name is a topic's and stands for its unnamed subscriptions
  */
-public record KeyOwner(boolean isSubscription, String name, String client) {
+public record KeyOwner(boolean isSubscription, String name, String client, boolean isTopic) {
+    public KeyOwner(boolean isSubscription, String name, String client) {
+        this(isSubscription, name, client, false);
+    }
+
+    /** The unshared non-durable subscriptions of a topic, which have no name to address them by. */
+    public static KeyOwner ofTopic(String name) {
+        return new KeyOwner(false, name, "", true);
+    }
+
+    List<Subscription> allIn(ShardState state) {
+        if (!isTopic) return List.of(in(state));
+        return Listings.find(state, true, name).subscriptions().stream()
+                .filter(each ->
+                        each.endsWithItsConsumers() && each.terms().name().isEmpty())
+                .toList();
+    }
+
     Subscription in(ShardState state) {
         if (!isSubscription) return Listings.find(state, false, name).onlySubscription();
         Subscription durable = state.findSubscription(true, client, name);

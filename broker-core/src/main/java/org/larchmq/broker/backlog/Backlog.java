@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
@@ -12,6 +14,7 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Units;
+import org.larchmq.store.io.StoreException;
 
 /**
  * What waits in a destination that has limits; for a topic, in its fullest subscription. Between two measurements it only
@@ -31,10 +34,15 @@ public final class Backlog {
 
     private final Backlogs room;
     private final Foundation shard;
+    private final Dispatcher dispatcher;
     private final Destination destination;
     private final BacklogLimits limits;
     private final List<LaneMeter> meters = new ArrayList<>(2);
     private int meteredPriorities;
+    /** When the lanes were last looked at; a new lane was empty then. */
+    private long observedMillis;
+
+    private int nextToSweep;
     private int untilMeasurement;
     private long measuredNanos;
     private long measurements;
@@ -54,11 +62,13 @@ public final class Backlog {
     private long unconfirmedMessages;
     private long unconfirmedBytes;
 
-    Backlog(Backlogs room, Foundation shard, Destination destination, BacklogLimits limits) {
+    Backlog(Backlogs room, Foundation shard, Dispatcher dispatcher, Destination destination, BacklogLimits limits) {
+        this.dispatcher = dispatcher;
         this.room = room;
         this.shard = shard;
         this.destination = destination;
         this.limits = limits;
+        observeLanes();
     }
 
     Destination destination() {
@@ -70,21 +80,34 @@ public final class Backlog {
     }
 
     /** Decides about a message. Returns for how many milliseconds its sender is to pause afterwards, or {@link #FULL}. */
-    public int admit(MessageRef message) {
+    public int admit(MessageRef message, String publisher) {
         if (limits.dropsOldest()) {
             room.tendSoon(this);
             return 0;
         }
         boolean isDue = --untilMeasurement < 0 || shard.clock().nanoTime() - measuredNanos >= MEASUREMENT_NANOS;
-        if (isDue || (fill() >= NEAR && !confirm())) measure();
+        if (isDue || (fill() >= NEAR && !confirm())) measure(message, publisher);
         double fill = fill();
         if (fill >= 1) return FULL;
-        long size = message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
+        long size = sizeOf(message);
         messages++;
         bytes += size;
         unconfirmedMessages++;
         unconfirmedBytes += size;
         return fill < NEAR ? 0 : 1 + (int) ((fill - NEAR) / (1 - NEAR) * MAX_PAUSE_MILLIS);
+    }
+
+    private static long sizeOf(MessageRef message) {
+        return (long) message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
+    }
+
+    /** Whether a subscription stays within its limits with one more message. Unswept messages count. */
+    boolean fits(Subscription subscription, MessageRef message) {
+        sweep();
+        catchUp();
+        long count = 0;
+        for (LaneMeter meter : meters) count += meter.cursor(subscription).unsettled(meter.end());
+        return count == 0 || (count < limits.messages() && bytesOf(subscription) + sizeOf(message) <= limits.bytes());
     }
 
     /** Says why {@link #admit} has refused a message. */
@@ -98,6 +121,10 @@ public final class Backlog {
     }
 
     private double fill() {
+        return fill(messages, bytes, ageMillis);
+    }
+
+    private double fill(long messages, long bytes, long ageMillis) {
         return Math.max(
                 (double) messages / limits.messages(),
                 Math.max((double) bytes / limits.bytes(), (double) ageMillis / limits.ageMillis()));
@@ -145,37 +172,54 @@ public final class Backlog {
         return sum;
     }
 
-    private void measure() {
-        boolean isComplete = catchUp();
+    private void measure(MessageRef message, String publisher) {
+        boolean isSwept = sweep();
+        boolean isComplete = catchUp() && isSwept;
+        if (limits.hasAge()) room.tendNextRound(this);
         if (!isComplete) room.tendSoon(this);
         measurements++;
         untilMeasurement = MESSAGES_PER_MEASUREMENT;
         measuredNanos = shard.clock().nanoTime();
-        List<Subscription> found = measureSubscriptions();
+        List<Subscription> found = measureSubscriptions(message, publisher);
         fullest = isComplete ? found : List.of(); // a guess is never confirmed
         settledThen = settledByFullest();
         delayedThen = destination.delayedMessages();
         storedThen = stored();
         unconfirmedMessages = unconfirmedBytes = 0;
-        messages += delayedThen;
     }
 
-    /** Sets each figure to the highest of all subscriptions, and returns the subscriptions that have those. */
-    private List<Subscription> measureSubscriptions() {
-        messages = bytes = ageMillis = 0;
+    /**
+     * Sets each figure to the highest of the subscriptions that a message may go to.
+     *
+     * @return the subscriptions that have those figures; none if the figures depend on the message
+     */
+    private List<Subscription> measureSubscriptions(MessageRef message, String publisher) {
+        boolean isAnySelective = false;
+        bytes = ageMillis = 0;
+        messages = destination.subscriptions().isEmpty() ? destination.delayedMessages() : 0;
         long nowMillis = shard.clock().currentTimeMillis();
         Subscription byMessages = null;
         Subscription byBytes = null;
         Subscription byAge = null;
         for (Subscription subscription : destination.subscriptions()) {
-            long itsMessages = 0;
+            SubscriptionSweep sweep = dispatcher.sweepOf(subscription);
+            isAnySelective |= sweep != null;
+            // a filter is applied to a scheduled message when it is due
+            long itsMessages = sweep != null && sweep.hasFilter() ? 0 : destination.delayedMessages();
             long itsBytes = bytesOf(subscription);
             long itsAgeMillis = 0;
             for (LaneMeter meter : meters) {
                 Cursor cursor = meter.cursor(subscription);
-                if (cursor.lowWater() >= meter.end()) continue;
-                itsMessages += cursor.unsettled(meter.end());
+                long end = meter.selectedEnd(sweep);
+                if (cursor.lowWater() >= end) continue;
+                itsMessages += cursor.unsettled(end);
                 if (limits.hasAge()) itsAgeMillis = Math.max(itsAgeMillis, meter.ageMillis(subscription, nowMillis));
+            }
+            if (sweep != null
+                    && fill(itsMessages, itsBytes, itsAgeMillis) >= NEAR
+                    && !sweep.maySelect(message, publisher)) {
+                untilMeasurement = 0; // it may select the next message
+                continue;
             }
             if (itsMessages > messages) byMessages = subscription;
             if (itsBytes > bytes) byBytes = subscription;
@@ -184,6 +228,7 @@ public final class Backlog {
             bytes = Math.max(bytes, itsBytes);
             ageMillis = Math.max(ageMillis, itsAgeMillis);
         }
+        if (isAnySelective) return List.of();
         return Stream.of(byMessages, byBytes, byAge).filter(Objects::nonNull).toList();
     }
 
@@ -191,7 +236,8 @@ public final class Backlog {
         long sum = 0;
         for (LaneMeter meter : meters) {
             Cursor cursor = meter.cursor(subscription);
-            if (cursor.lowWater() < meter.end()) sum += meter.bytes(cursor, cursor.lowWater(), meter.end());
+            long end = meter.selectedEnd(dispatcher.sweepOf(subscription));
+            if (cursor.lowWater() < end) sum += meter.bytes(subscription, cursor.lowWater(), end);
         }
         return sum;
     }
@@ -201,19 +247,41 @@ public final class Backlog {
             Lane lane = destination.lane(priority);
             if (lane == null || (meteredPriorities & 1 << priority) != 0) continue;
             meteredPriorities |= 1 << priority;
-            meters.add(new LaneMeter(lane, false, shard.log(), limits.bytes()));
-            meters.add(new LaneMeter(lane, true, shard.log(), limits.bytes()));
+            meters.add(new LaneMeter(lane, false, shard.log(), limits.bytes(), observedMillis));
+            meters.add(new LaneMeter(lane, true, shard.log(), limits.bytes(), observedMillis));
         }
+    }
+
+    /** Settles some messages that subscriptions do not select. Returns false if another step has more to do. */
+    boolean sweep() {
+        var step = new SubscriptionSweep.Step();
+        List<Subscription> all = destination.subscriptions();
+        long logEnd = shard.log().endOffset();
+        try {
+            for (int i = 0; i < all.size(); i++) {
+                nextToSweep = (nextToSweep + 1) % all.size();
+                SubscriptionSweep sweep = dispatcher.sweepOf(all.get(nextToSweep));
+                if (sweep != null && !sweep.advance(step)) return false;
+            }
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e; // otherwise unswept messages stay uncounted until there is space
+        } finally {
+            if (shard.log().endOffset() != logEnd) shard.cycle().schedule();
+        }
+        return true;
+    }
+
+    private void observeLanes() {
+        meterNewLanes();
+        observedMillis = shard.clock().currentTimeMillis();
+        if (limits.hasAge()) for (LaneMeter meter : meters) meter.noteEnd(observedMillis, limits.ageMillis() / 64);
     }
 
     /** Takes note of new lanes and of some new messages. Returns whether all are known now. */
     boolean catchUp() {
-        meterNewLanes();
-        if (limits.hasAge()) {
-            for (LaneMeter meter : meters) meter.noteEnd(shard.clock().currentTimeMillis(), limits.ageMillis() / 64);
-        }
+        observeLanes();
         boolean isComplete = true;
-        if (limits.hasBytes()) for (LaneMeter meter : meters) isComplete &= meter.catchUp();
+        if (limits.hasBytes()) for (LaneMeter meter : meters) isComplete &= meter.catchUp(dispatcher::sweepOf);
         return isComplete;
     }
 

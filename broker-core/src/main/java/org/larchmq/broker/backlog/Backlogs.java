@@ -10,6 +10,10 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +62,25 @@ public final class Backlogs {
         isLookPlanned = true;
     }
 
+    /** Starts the background work after recovery. */
+    public void begin() {
+        dispatcher.onSweepDue(new SweepScheduler(shard.cycle())::request);
+        look();
+    }
+
+    /** @throws ProtocolException LIMIT_REACHED if one more message would make the subscription drop messages */
+    public void requireCapacity(Subscription subscription, MessageRef message) {
+        Backlog backlog = of(subscription.destination());
+        if (backlog == null || !backlog.limits().dropsOldest() || backlog.fits(subscription, message)) return;
+        throw new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "subscription '" + subscription.terms().name() + "' of " + subscription.destination()
+                        + " is full and would drop messages (limit.whenFull=drop-oldest);"
+                        + " repeat this when its consumers have caught up, or raise the limit");
+    }
+
     /** Finds the topics that drop messages, which they do even when nobody sends to them. */
-    public void look() {
+    private void look() {
         isLookPlanned = false;
         if (!hasLimits()) known.clear();
         if (!hasLimits || !policy.isSet(DestinationSettings.WHEN_FULL)) return;
@@ -77,7 +98,7 @@ public final class Backlogs {
         BacklogLimits limits = BacklogLimits.of(destination, policy);
         return known.compute(destination, (same, before) -> {
             if (before != null && before.limits().equals(limits)) return before;
-            return limits.hasAny() ? new Backlog(this, shard, destination, limits) : null;
+            return limits.hasAny() ? new Backlog(this, shard, dispatcher, destination, limits) : null;
         });
     }
 
@@ -111,18 +132,23 @@ public final class Backlogs {
 
     /** Returns false when there is more to do than fits into a step. */
     private boolean tend(Backlog backlog) {
+        boolean isSwept = backlog.sweep();
         if (!backlog.catchUp()) return false; // nothing is dropped on a guess
-        if (!backlog.limits().dropsOldest()) return true;
-        if (dueNextRound.isEmpty()) shard.cycle().runLater(ROUND_MILLIS, this::nextRound);
-        dueNextRound.add(backlog.destination());
+        if (backlog.limits().dropsOldest() || backlog.limits().hasAge()) tendNextRound(backlog);
+        if (!backlog.limits().dropsOldest()) return isSwept;
         Trim trim = new Trim(backlog, dispatcher, shard.clock().currentTimeMillis());
         try {
             dropped(backlog.destination(), trim.run());
-            return !trim.isSpent();
+            return isSwept && !trim.isSpent();
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;
             return true; // the next round tries again
         }
+    }
+
+    void tendNextRound(Backlog backlog) {
+        if (dueNextRound.isEmpty()) shard.cycle().runLater(ROUND_MILLIS, this::nextRound);
+        dueNextRound.add(backlog.destination());
     }
 
     private void nextRound() {

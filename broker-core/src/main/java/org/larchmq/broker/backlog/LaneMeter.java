@@ -1,12 +1,11 @@
 package org.larchmq.broker.backlog;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Function;
 import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.state.Cursor;
@@ -17,15 +16,14 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
+import org.larchmq.store.log.EntryTime;
 import org.larchmq.store.queue.Row;
 
 /**
- * Knows sizes and ages of the messages of one lane, either those in the log or those in memory. Sizes are summed up in
- * a bounded number of stretches; a stretch that is partly settled counts with its average. Shard thread only.
+ * Knows sizes and ages of the messages of one lane, either those in the log or those in memory.  Shard thread only.
  */
 final class LaneMeter {
-    private static final int STRETCHES_PER_LIMIT = 64;
-    private static final int MAX_STRETCHES = 256;
+
     private static final int MESSAGES_PER_STEP = 1000;
     private static final int READ_BYTES_PER_STEP = 1 << 20;
     /** Damaged messages are read anew at each measurement, so only a few are passed over. */
@@ -34,41 +32,36 @@ final class LaneMeter {
     private final Lane lane;
     private final boolean inMemory;
     private final CommitLog log;
-    private final long stretchBytes;
-    private final List<Stretch> stretches = new ArrayList<>();
+    private final long limitBytes;
+    private final SizeEstimate sizes;
+    /** For subscriptions with a filter, whose messages need not be of the lane's average size. */
+    private final Map<Subscription, SizeEstimate> selectedSizes = new HashMap<>();
+
     private final Row row = new Row();
-    /** By when the places below a key were there: for messages without a timestamp, or with one in the future. */
-    private final TreeMap<Long, Long> seenMillis = new TreeMap<>();
+    private final ArrivalTimes arrivals;
 
     /** The oldest message of each subscription, so that one that stands still costs no further reads. */
     private final Map<Subscription, Facts> heads = new HashMap<>();
 
-    private long measuredEnd;
+    private int messagesLeft;
+    private int readBytesLeft;
     private Facts lastRead = new Facts(-1, 0, 0, 0);
 
-    /** The places {@code [from, to)}, with the messages that were measured there. */
-    private record Stretch(long from, long to, long messages, long bytes) {
-        Stretch and(Stretch next) {
-            return new Stretch(from, next.to, messages + next.messages, bytes + next.bytes);
-        }
-
-        long bytesOf(long count) {
-            return Math.round((double) bytes * count / messages);
-        }
-    }
-
-    /** @param sinceMillis when the message was sent or became due; 0 when it does not say */
+    /** @param sinceMillis when the message arrived in this destination or became due; 0 if unknown */
     record Facts(long queueOffset, long bytes, int readBytes, long sinceMillis) {
         long ageMillis(long nowMillis) {
             return sinceMillis <= 0 ? 0 : nowMillis - sinceMillis;
         }
     }
 
-    LaneMeter(Lane lane, boolean inMemory, CommitLog log, long limitBytes) {
+    /** @param emptyAtMillis a time at which the lane was still empty; 0 if unknown */
+    LaneMeter(Lane lane, boolean inMemory, CommitLog log, long limitBytes, long emptyAtMillis) {
         this.lane = lane;
         this.inMemory = inMemory;
         this.log = log;
-        this.stretchBytes = limitBytes / STRETCHES_PER_LIMIT;
+        this.limitBytes = limitBytes;
+        this.sizes = new SizeEstimate(limitBytes, this::nextWaiting);
+        this.arrivals = new ArrivalTimes(emptyAtMillis);
     }
 
     Cursor cursor(Subscription subscription) {
@@ -89,58 +82,57 @@ final class LaneMeter {
         return inMemory ? end() : lane.visibleEnd();
     }
 
+    /** Returns the offset up to which a subscription's messages count. @param sweep null if it takes every message */
+    long selectedEnd(SubscriptionSweep sweep) {
+        return sweep == null ? end() : sweep.sweptEnd(lane.priority(), inMemory);
+    }
+
     /** Counts the unsettled messages in {@code [from, to)}. */
     static long count(Cursor cursor, long from, long to) {
         return from >= to ? 0 : cursor.unsettled(to) - cursor.unsettled(from);
     }
 
     /** Returns the size of the unsettled messages in {@code [from, to)}. Those not measured yet count like the last ones. */
-    long bytes(Cursor cursor, long from, long to) {
-        if (stretches.isEmpty()) return 0;
-        long bytes = stretches.get(stretches.size() - 1).bytesOf(count(cursor, Math.max(from, measuredEnd), to));
-        for (Stretch stretch : stretches)
-            bytes += stretch.bytesOf(count(cursor, Math.max(from, stretch.from), Math.min(to, stretch.to)));
-        return bytes;
+    long bytes(Subscription subscription, long from, long to) {
+        return selectedSizes.getOrDefault(subscription, sizes).bytes(cursor(subscription), from, to);
     }
 
     /** Measures some of the messages that are new. Returns whether all are measured now. */
-    boolean catchUp() {
-        long first = nextWaiting(0);
-        stretches.removeIf(stretch -> stretch.to <= first);
-        int readBytes = 0;
-        for (int i = 0; i < MESSAGES_PER_STEP && readBytes < READ_BYTES_PER_STEP; i++) {
-            measuredEnd = nextWaiting(measuredEnd);
-            if (measuredEnd >= end()) return true;
-            Facts message = read(measuredEnd++);
-            readBytes += message.readBytes;
-            add(new Stretch(message.queueOffset, measuredEnd, 1, message.bytes));
+    boolean catchUp(Function<Subscription, SubscriptionSweep> sweeps) {
+        messagesLeft = MESSAGES_PER_STEP;
+        readBytesLeft = READ_BYTES_PER_STEP;
+        selectedSizes.keySet().removeIf(Subscription::isGone);
+        boolean isComplete = measure(sizes, end());
+        for (Subscription subscription : lane.destination().subscriptions()) {
+            SubscriptionSweep sweep = sweeps.apply(subscription);
+            if (sweep == null || !sweep.hasFilter()) continue;
+            SizeEstimate selected = selectedSizes.computeIfAbsent(
+                    subscription,
+                    absent -> new SizeEstimate(
+                            limitBytes, offset -> cursor(subscription).firstUnsettledFrom(offset)));
+            isComplete &= measure(selected, selectedEnd(sweep));
         }
-        return false;
+        return isComplete;
+    }
+
+    private boolean measure(SizeEstimate estimate, long end) {
+        estimate.dropSettled();
+        for (long offset = estimate.nextToMeasure(); offset < end; offset = estimate.nextToMeasure()) {
+            if (messagesLeft-- <= 0 || readBytesLeft <= 0) return false;
+            Facts message = read(offset);
+            readBytesLeft -= message.readBytes;
+            estimate.add(offset, message.bytes);
+        }
+        return true;
     }
 
     /** Takes note of the time by which the messages so far were there, at most once in a period. */
     void noteEnd(long nowMillis, long periodMillis) {
-        seenMillis.headMap(nextWaiting(0), true).clear();
-        Map.Entry<Long, Long> last = seenMillis.lastEntry();
-        if (last != null && (end() == last.getKey() || nowMillis - last.getValue() < periodMillis)) return;
-        if (seenMillis.size() == MAX_STRETCHES) seenMillis.pollLastEntry(); // the oldest ones decide
-        seenMillis.put(end(), nowMillis);
+        arrivals.sample(nextWaiting(0), end(), nowMillis, periodMillis);
     }
 
     private long nextWaiting(long from) {
         return inMemory ? lane.inMemory().next(from) : lane.nextPending(from);
-    }
-
-    private void add(Stretch one) {
-        int last = stretches.size() - 1;
-        if (last >= 0 && stretches.get(last).bytes + one.bytes <= stretchBytes)
-            stretches.set(last, stretches.get(last).and(one));
-        else stretches.add(one);
-        if (stretches.size() < MAX_STRETCHES) return;
-        stretches.removeIf(stretch -> nextWaiting(stretch.from) >= stretch.to);
-        // the newest stretches stay exact, because they decide what is kept
-        while (stretches.size() > MAX_STRETCHES * 3 / 4)
-            stretches.set(0, stretches.get(0).and(stretches.remove(1)));
     }
 
     /**
@@ -167,9 +159,8 @@ final class LaneMeter {
             if (heads.size() > 2 * subscriptions) heads.keySet().removeIf(Subscription::isGone);
             if (head.bytes > 0) heads.put(subscription, head); // otherwise it cannot be read now, and may be mended
         }
-        Map.Entry<Long, Long> seen = seenMillis.higherEntry(queueOffset);
-        if (seen == null || head.sinceMillis > 0 && head.sinceMillis <= seen.getValue()) return head;
-        return new Facts(queueOffset, head.bytes, head.readBytes, seen.getValue());
+        return new Facts(
+                queueOffset, head.bytes, head.readBytes, arrivals.arrivalMillis(queueOffset, head.sinceMillis));
     }
 
     /** Reads size and time of a message. One that cannot be read has neither; delivery reports the damage. */
@@ -180,7 +171,9 @@ final class LaneMeter {
         int at = inMemory ? 0 : StoredPayload.messageAt(stored, stored.position());
         int size = stored.limit() - at;
         long bytes = (long) size + (MessageLayout.isLarge(stored, at) ? LargeBody.bodyBytes(stored, at) : 0);
-        long since = Math.max(MessageLayout.timestampMillis(stored, at), MessageLayout.deliveryTimeMillis(stored, at));
+        long storedAt =
+                inMemory ? MessageLayout.timestampMillis(stored, at) : EntryTime.millis(stored, stored.position());
+        long since = Math.max(storedAt, MessageLayout.deliveryTimeMillis(stored, at));
         lastRead = new Facts(queueOffset, bytes, inMemory ? 0 : size, since);
         return lastRead;
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
+import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Subscription;
 
@@ -47,21 +48,25 @@ final class Trim {
     private void trim(Subscription subscription) {
         List<LaneMeter> meters = backlog.meters();
         long[] heads = new long[meters.size()];
+        SubscriptionSweep sweep = dispatcher.sweepOf(subscription);
+        long[] ends = meters.stream()
+                .mapToLong(meter -> Math.min(meter.visibleEnd(), meter.selectedEnd(sweep)))
+                .toArray();
         while (!isSpent()) {
             long messages = 0;
             long bytes = 0;
             for (int i = 0; i < heads.length; i++) {
                 LaneMeter meter = meters.get(i);
                 heads[i] = nextFree(subscription, meter, heads[i]);
-                if (heads[i] >= meter.visibleEnd()) continue;
-                messages += LaneMeter.count(meter.cursor(subscription), heads[i], meter.visibleEnd());
-                bytes += meter.bytes(meter.cursor(subscription), heads[i], meter.visibleEnd());
+                if (heads[i] >= ends[i]) continue;
+                messages += LaneMeter.count(meter.cursor(subscription), heads[i], ends[i]);
+                bytes += meter.bytes(subscription, heads[i], ends[i]);
             }
             if (!limits.hasAge() && messages <= limits.messages() && bytes <= limits.bytes()) return;
             int oldestLane = 0;
             LaneMeter.Facts oldest = null;
             for (int i = 0; i < heads.length; i++) {
-                if (heads[i] >= meters.get(i).visibleEnd()) continue;
+                if (heads[i] >= ends[i]) continue;
                 LaneMeter.Facts head = meters.get(i).head(subscription, heads[i]);
                 if (oldest != null && head.ageMillis(nowMillis) <= oldest.ageMillis(nowMillis)) continue;
                 oldest = head;

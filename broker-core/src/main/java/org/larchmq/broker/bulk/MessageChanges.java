@@ -2,6 +2,7 @@ package org.larchmq.broker.bulk;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
@@ -33,8 +34,10 @@ public final class MessageChanges {
 
     private final ShardState state;
     private final Dispatcher dispatcher;
+    private final Backlogs backlogs;
 
-    public MessageChanges(ShardState state, Dispatcher dispatcher) {
+    public MessageChanges(ShardState state, Dispatcher dispatcher, Backlogs backlogs) {
+        this.backlogs = backlogs;
         this.state = state;
         this.dispatcher = dispatcher;
     }
@@ -138,7 +141,7 @@ public final class MessageChanges {
                     case DELETE -> true;
                     case MOVE -> forwarder.move(message, target);
                     case COPY -> forwarder.copy(message, target);
-                    case REDRIVE -> forwarder.redrive(message);
+                    case REDRIVE -> forwarder.redrive(message, backlogs::requireCapacity);
                 };
                 if (wasThere) changed++;
             } catch (StoreException e) {

@@ -43,6 +43,11 @@ public final class Forwarder {
     private final MessageParts parts = new MessageParts();
     private final Row row = new Row();
 
+    /** Rejects, with a {@link ProtocolException}, a message that would make a subscription discard messages. */
+    public interface CapacityCheck {
+        void require(Subscription subscription, MessageRef message);
+    }
+
     /** Where a message goes. @param onlyFor id of the topic's subscription that it is for; 0 for all */
     private record Target(Destination holder, int onlyFor) {}
 
@@ -129,6 +134,18 @@ public final class Forwarder {
         return trailOf(known, stored.destinationId(), message.destination());
     }
 
+    /** Whether a message is in its queue as a dead letter. A corrupt message counts as one: it cannot be forwarded. */
+    public boolean isDeadLetter(WaitingMessage message) {
+        try {
+            StoredPayload stored = read(message);
+            Trail trail = stored == null ? null : trailOf(message, stored);
+            return trail != null && trail.isDeadLetter();
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return true;
+        }
+    }
+
     private static int givenUpBy(StoredPayload stored) {
         return stored.detour() == null ? 0 : stored.detour().givenUpBy();
     }
@@ -168,7 +185,7 @@ public final class Forwarder {
      * @throws ProtocolException INVALID_DESTINATION or SUBSCRIPTION_UNKNOWN when its origin is gone, ILLEGAL_STATE when it was
      *     not given up
      */
-    public boolean redrive(WaitingMessage message) {
+    public boolean redrive(WaitingMessage message, CapacityCheck capacity) {
         StoredPayload stored = read(message);
         if (stored == null) return false;
         checkRoom();
@@ -176,6 +193,7 @@ public final class Forwarder {
         Trail trail = trailOf(message, stored);
         int givenUpBy = givenUpBy(stored);
         Target origin = originOf(trail, givenUpBy);
+        if (origin.onlyFor != 0) capacity.require(state.durableSubscription(origin.onlyFor), stored.message());
         forward(message, stored, origin, givenUpBy, trail.again());
         return true;
     }

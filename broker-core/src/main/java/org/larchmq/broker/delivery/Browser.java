@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.larchmq.broker.deadletter.WaitingMessage;
@@ -250,7 +251,9 @@ public final class Browser {
         if (queue.terms().noLocal() && queue.terms().owner().equals(message.publisher())) return false;
         if (selector == null) return true;
         try {
-            return selector.matches(message.buffer(), message.at(), deliveryCount);
+            Map<String, Object> delivery =
+                    selector.usesDeliveryProperties() ? dispatcher.deliveryProperties(queue) : Map.of();
+            return selector.matches(message.buffer(), message.at(), deliveryCount, delivery);
         } catch (ProtocolException e) {
             return false; // malformed properties match no selector
         }

@@ -3,6 +3,7 @@ package org.larchmq.broker.delivery;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.larchmq.broker.order.Taker;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.Client;
@@ -322,7 +323,9 @@ public final class Consumer implements Taker {
     boolean wants(ByteBuffer buffer, int at, int deliveryCount) {
         if (selector == null) return true;
         try {
-            return selector.matches(buffer, at, deliveryCount);
+            Map<String, Object> delivery =
+                    selector.usesDeliveryProperties() ? feed.handOver().deliveryProperties() : Map.of();
+            return selector.matches(buffer, at, deliveryCount, delivery);
         } catch (ProtocolException e) {
             return false;
         }

@@ -22,6 +22,7 @@ import org.larchmq.broker.selector.Selectors;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.Trail;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.StoreException;
@@ -74,6 +75,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final Set<Feed> withoutRoom = new LinkedHashSet<>();
     private Runnable whenDelayed = () -> {};
     private boolean toldOfDelayed;
+    private java.util.function.Consumer<SubscriptionSweep> whenSweepDue = sweep -> {};
     private long workBegan = Selector.workSoFar(); // of all brokers of the process
 
     public Dispatcher(
@@ -254,6 +256,29 @@ public final class Dispatcher implements DeliveryTurn {
         if (feed.joinReadyList()) ready.add(feed);
     }
 
+    // ---- unselected messages of topics
+
+    /** Returns null if the subscription takes every message. */
+    public SubscriptionSweep sweepOf(Subscription subscription) {
+        Feed feed = feeds.get(subscription);
+        return feed == null ? null : feed.sweep();
+    }
+
+    /** @param listener called now for each sweep that has a backlog, and whenever its topic gets a message */
+    public void onSweepDue(java.util.function.Consumer<SubscriptionSweep> listener) {
+        whenSweepDue = listener;
+        for (Destination destination : state.destinations()) {
+            for (Subscription subscription : destination.subscriptions()) {
+                SubscriptionSweep sweep = sweepOf(subscription);
+                if (sweep != null && subscription.unsettled() > 0) listener.accept(sweep);
+            }
+        }
+    }
+
+    void sweepDue(SubscriptionSweep sweep) {
+        whenSweepDue.accept(sweep);
+    }
+
     // ---- reservations
 
     /** Without room in the log nothing is reserved: the feed waits for it, see {@link #retryWithoutRoom}. */
@@ -372,6 +397,11 @@ public final class Dispatcher implements DeliveryTurn {
     /** How the loaded message came to where it is; null when it was sent there. */
     Trail trailOf(Subscription subscription) {
         return forwarder.trailOf(message.trail(), message.destinationId(), subscription.destination());
+    }
+
+    /** The {@link DeliveryProperties} of the loaded message. */
+    Map<String, Object> deliveryProperties(Subscription subscription) {
+        return DeliveryProperties.of(trailOf(subscription), message.details());
     }
 
     StoredMessage message() {

@@ -25,7 +25,7 @@ public final class Feed {
     private final LeavingConsumers leaving = new LeavingConsumers();
     private final Handouts handouts;
     private final HandOver handOver;
-    /** Null where the order within keys is not kept: one consumer at a time gets everything in order anyway. */
+
     private final KeyedTurns keyed;
 
     private final HeldKeys heldKeys;
@@ -33,6 +33,9 @@ public final class Feed {
     private final SelectiveScan scan;
     private final ReturnNotes returns;
     private final Recalls recalls;
+    /** Null when the subscription takes every message. */
+    private final SubscriptionSweep sweep;
+
     private int turn;
     private boolean inReadyList;
     private boolean wasCutShort;
@@ -46,18 +49,15 @@ public final class Feed {
         this.dispatcher = dispatcher;
         this.handouts = new Handouts(subscription);
         this.handOver = new HandOver(subscription, handouts, dispatcher);
-        this.keyed = isShared(subscription) ? new KeyedTurns(this, handouts, handOver, dispatcher) : null;
+        this.keyed = new KeyedTurns(this, handouts, handOver, dispatcher);
         this.heldKeys = new HeldKeys(keyed, dispatcher);
         this.inOrder = new InOrder(this, keyed, handouts, handOver, dispatcher);
         this.scan = new SelectiveScan(this, dispatcher);
         this.returns = new ReturnNotes(scan.pickers());
         this.recalls = new Recalls(consumers, dispatcher::monotonicMillis, () -> dispatcher.delayed(this));
         this.interest = new Interest<>(this, handOver::wants, dispatcher.withNews());
+        this.sweep = SubscriptionSweep.ifNeeded(subscription, handOver, dispatcher);
         subscription.interest(interest);
-    }
-
-    private static boolean isShared(Subscription subscription) {
-        return !subscription.destination().isTopic() || subscription.terms().shared();
     }
 
     public Subscription subscription() {
@@ -71,6 +71,10 @@ public final class Feed {
     /** What it has handed out and can hand out. */
     Handouts handouts() {
         return handouts;
+    }
+
+    SubscriptionSweep sweep() {
+        return sweep;
     }
 
     HandOver handOver() {
@@ -95,7 +99,7 @@ public final class Feed {
         if (index >= 0) consumers.remove(index);
         if (index >= 0 && consumer.isSelective()) scan.leave(consumer);
         if (index >= 0 && index < turn) turn--;
-        if (keyed != null) keyed.order().left(consumer);
+        keyed.order().left(consumer);
         leaving.add(consumer);
         if (consumers.isEmpty() && subscription.endsWithItsConsumers()) dispatcher.forget(this);
         consumer.recallEnded();
@@ -158,6 +162,7 @@ public final class Feed {
     /** The state has noted something: new messages, or the end of the subscription. */
     void collectNews() {
         interest.collect();
+        if (sweep != null && !subscription.isGone()) dispatcher.sweepDue(sweep);
         if (subscription.isGone()) dispatcher.forget(this);
         else if (!consumers.isEmpty()) dispatcher.ready(this);
     }
@@ -171,7 +176,7 @@ public final class Feed {
         inOrder.mayHaveWork(interest.takeNewPriorities());
         inOrder.begin();
         scan.begin();
-        if (keyed != null) keyed.begin();
+        keyed.begin();
         if (recalls.isWanted()) left -= serveWaiting();
         boolean progress = true;
         while (left > 0 && progress && !wasCutShort) {
@@ -205,7 +210,7 @@ public final class Feed {
             wasCutShort = true;
             return 0;
         }
-        boolean hasMoreKeys = keyed != null && keyed.turnOf(consumer);
+        boolean hasMoreKeys = keyed.turnOf(consumer);
         int delivered = consumer.isSelective() ? scan.deliver(consumer, most) : inOrder.deliver(consumer, most);
         if (hasMoreKeys && delivered == 0) inOrder.needsAnotherTurn(); // what was called up may be expired or removed
         hasWorked |= delivered > 0 || scan.hasLooked() || inOrder.hasPassedOver(); // a round of idle ones must end
@@ -296,7 +301,6 @@ public final class Feed {
 
     // ---- the order within keys
 
-    /** Null where it is not kept. */
     KeyedTurns keyed() {
         return keyed;
     }
@@ -311,7 +315,7 @@ public final class Feed {
         Handout handout = handouts.logged(priority);
         if (!handout.isAvailable(offset)) return;
         handout.take(offset);
-        if (keyed != null) keyed.heldByBranch(subscription.destination().lane(priority), offset);
+        keyed.heldByBranch(subscription.destination().lane(priority), offset);
     }
 
     // ---- coming back
@@ -332,7 +336,7 @@ public final class Feed {
 
     /** An application has seen a message that was held, and it becomes ready again; see {@link #makeReady}. */
     void attemptFailed(int priority, long offset, boolean inMemory, long readyAtMillis) {
-        boolean waits = keyed != null && keyed.cameBack(priority, offset, inMemory, true, readyAtMillis);
+        boolean waits = keyed.cameBack(priority, offset, inMemory, true, readyAtMillis);
         if (!waits) makeReady(priority, offset, inMemory, readyAtMillis);
     }
 
@@ -342,13 +346,12 @@ public final class Feed {
         if (!handout.isAvailable(offset)) return; // a prepared branch may hold it
         handout.take(offset);
         Lane lane = subscription.destination().lane(priority);
-        if (keyed == null || !keyed.rest(lane, offset, readyAtMillis))
-            makeReady(priority, offset, false, readyAtMillis);
+        if (!keyed.rest(lane, offset, readyAtMillis)) makeReady(priority, offset, false, readyAtMillis);
     }
 
     /** Makes a message that was held ready again. @param readyAtMillis by the monotonic clock; 0 for now */
     void makeReady(int priority, long offset, boolean inMemory, long readyAtMillis) {
-        if (keyed != null && keyed.cameBack(priority, offset, inMemory, false, readyAtMillis)) return;
+        if (keyed.cameBack(priority, offset, inMemory, false, readyAtMillis)) return;
         Handout handout = handouts.of(priority, inMemory);
         if (readyAtMillis == 0) {
             handout.makeReady(offset);
@@ -390,7 +393,7 @@ public final class Feed {
     /** Makes ready what has waited out its back-off, and recalls again. Returns when the next one is due. */
     long releaseDelayed(long nowMillis) {
         long next = Math.min(recalls.lookAgain(nowMillis), handOver.halt().endIfDue(nowMillis));
-        if (keyed != null) next = Math.min(next, keyed.order().endRests(nowMillis));
+        next = Math.min(next, keyed.order().endRests(nowMillis));
         for (int p = 0; p < Destination.PRIORITIES; p++) {
             int priority = p;
             if (subscription.destination().lane(priority) == null) continue;

@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -50,7 +51,8 @@ final class HandOver {
     /** Whether the subscription wants a message that is about to be kept in memory or logged. */
     boolean wants(ByteBuffer buffer, int at, String publisher) {
         if (filter == null) return true;
-        if (!dispatcher.isWorkUsedUp()) return filter.wants(buffer, at, 1, publisher);
+        if (!dispatcher.isWorkUsedUp() && !filter.usesDeliveryProperties())
+            return filter.wants(buffer, at, 1, publisher);
         int priority = MessageLayout.priority(buffer, at);
         Lane lane = subscription.destination().lane(priority);
         notAskedBelow[priority] = lane == null ? 1 : lane.inMemory().endOffset() + 1;
@@ -97,7 +99,19 @@ final class HandOver {
     /** Most messages in memory were asked about before they were kept. */
     private boolean isWanted(int deliveryCount) {
         String publisher = filter.asksForPublisher() ? message.publisher() : null;
-        return filter.wants(message.buffer(), message.at(), deliveryCount, publisher);
+        Map<String, Object> delivery = filter.usesDeliveryProperties() ? deliveryProperties() : Map.of();
+        // a redriven message was selected before, and this is its only copy
+        return filter.wants(message.buffer(), message.at(), deliveryCount, publisher, delivery)
+                || message.wasDeadLetteredBy(subscription.id());
+    }
+
+    Map<String, Object> deliveryProperties() {
+        return dispatcher.deliveryProperties(subscription);
+    }
+
+    /** Null when everything is wanted. */
+    TopicFilter filter() {
+        return filter;
     }
 
     /** Loads the row of a message; false when the message is gone: then it is settled. */

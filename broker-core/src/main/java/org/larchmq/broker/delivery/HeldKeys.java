@@ -8,19 +8,18 @@ import org.larchmq.broker.order.Place;
  * kept. Shard thread only.
  */
 final class HeldKeys {
-    /** Null where it is not kept. */
     private final KeyOrder<Consumer> order;
 
     private final Dispatcher dispatcher;
 
     HeldKeys(KeyedTurns keyed, Dispatcher dispatcher) {
-        this.order = keyed == null ? null : keyed.order();
+        this.order = keyed.order();
         this.dispatcher = dispatcher;
     }
 
     /** Whether keys are held or blocked, so that it matters what becomes of a message. */
     boolean matter() {
-        return order != null && !order.isIdle();
+        return !order.isIdle();
     }
 
     /** Whether a message that is held has a key, whose order is kept. */

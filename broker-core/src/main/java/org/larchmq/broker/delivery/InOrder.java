@@ -42,7 +42,6 @@ final class InOrder {
     private final Handouts handouts;
     private final HandOver handOver;
     private final Dispatcher dispatcher;
-    /** Null where the order within keys is not kept. */
     private final KeyedTurns keyed;
 
     private int lanesWithWork = ALL_PRIORITIES;
@@ -114,7 +113,7 @@ final class InOrder {
             } else if (next == Next.WAITS_FOR_KEYS) {
                 open &= ~(1 << priority);
             } else if (next == Next.DELIVERED) {
-                int count = 1 + (keyed == null ? 0 : keyed.takeFollowers());
+                int count = 1 + keyed.takeFollowers();
                 delivered += count;
                 bytes += count * dispatcher.message().size();
                 if (feed.isOverSelectorBudget()) break;
@@ -159,7 +158,7 @@ final class InOrder {
         if (offset < 0) return Next.NOTHING_THERE;
         if (handOver.passOver(lane, offset)) return Next.PASSED_OVER_UNREAD;
         if (!handOver.loadRow(lane, offset, false)) return gone(lane, offset, false);
-        if (mayHaveKey(lane, offset, false)) {
+        if (mayHaveKey(consumer, lane, offset, false)) {
             Next next = keyed.passOverUnread(consumer, lane, offset);
             if (next != null) return next;
         }
@@ -172,16 +171,17 @@ final class InOrder {
 
     /** A message was taken, and is settled already. */
     private Next gone(Lane lane, long offset, boolean inMemory) {
-        if (keyed != null) keyed.gone(lane.priority(), offset, inMemory);
+        keyed.gone(lane.priority(), offset, inMemory);
         return Next.PASSED_OVER;
     }
 
-    private boolean mayHaveKey(Lane lane, long offset, boolean inMemory) {
-        return keyed != null && dispatcher.message().keyHash(lane, offset, inMemory) != 0;
+    /** An untracked consumer holds no messages, so it takes no group leases. */
+    private boolean mayHaveKey(Consumer consumer, Lane lane, long offset, boolean inMemory) {
+        return !consumer.isUntracked() && dispatcher.message().keyHash(lane, offset, inMemory) != 0;
     }
 
     private Next deliver(Consumer consumer, Lane lane, long offset, boolean inMemory) {
-        if (mayHaveKey(lane, offset, inMemory)) return keyed.deliver(consumer, lane, offset, inMemory);
+        if (mayHaveKey(consumer, lane, offset, inMemory)) return keyed.deliver(consumer, lane, offset, inMemory);
         return handOver.deliver(consumer, lane, offset, inMemory) ? Next.DELIVERED : Next.PASSED_OVER;
     }
 

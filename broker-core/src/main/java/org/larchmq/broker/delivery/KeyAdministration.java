@@ -1,7 +1,10 @@
 package org.larchmq.broker.delivery;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.order.KeyState;
@@ -32,15 +35,41 @@ public final class KeyAdministration {
         this.counts = new KeyCounts(dispatcher);
     }
 
-    /** @param after where the page before ended; 0 for the first page */
-    public Page<KeyView> list(Subscription subscription, int after, int limit) {
-        KeyedTurns keyed = dispatcher.feed(subscription).keyed();
-        List<KeyState<Consumer>> keys =
-                keyed == null ? List.of() : keyed.order().list(after, limit);
-        String next =
-                keys.size() < limit ? "" : Integer.toString(keys.get(limit - 1).hash());
-        BranchesByKey branches = new BranchesByKey(dispatcher, subscription);
-        return new Page<>(keys, next, Optional.empty()).map(key -> describe(subscription, key, branches));
+    /**
+     * Lists groups by ascending hash. The limit counts groups; each has one row per subscription.
+     *
+     * @param after where the page before ended; 0 for the first page
+     */
+    public Page<KeyView> list(List<Subscription> subscriptions, int after, int limit) {
+        TreeMap<Integer, List<Supplier<KeyView>>> byHash = new TreeMap<>();
+        for (Subscription subscription : subscriptions) {
+            BranchesByKey branches = new BranchesByKey(dispatcher, subscription);
+            for (KeyState<Consumer> key :
+                    dispatcher.feed(subscription).keyed().order().list(after, limit)) {
+                byHash.computeIfAbsent(key.hash(), hash -> new ArrayList<>())
+                        .add(() -> describe(subscription, key, branches));
+                if (byHash.size() > limit) byHash.pollLastEntry();
+            }
+        }
+        List<KeyView> rows = byHash.values().stream()
+                .flatMap(List::stream)
+                .map(Supplier::get)
+                .toList();
+        return new Page<>(rows, byHash.size() < limit ? "" : byHash.lastKey().toString(), Optional.empty());
+    }
+
+    /**
+     * Returns the subscriptions in which a group is parked or waits for a redelivery.
+     *
+     * @throws ProtocolException ILLEGAL_STATE if there is none
+     */
+    public List<Subscription> blockedOn(List<Subscription> subscriptions, String key) {
+        int hash = GroupId.hash(key);
+        List<Subscription> blocked = subscriptions.stream()
+                .filter(each -> dispatcher.feed(each).keyed().order().isResting(hash))
+                .toList();
+        if (blocked.isEmpty()) throw notResting(key);
+        return blocked;
     }
 
     private KeyView describe(Subscription subscription, KeyState<Consumer> key, BranchesByKey branches) {
@@ -89,7 +118,7 @@ public final class KeyAdministration {
      */
     public void retry(Subscription subscription, String key) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
-        if (keyed == null || !keyed.order().resume(GroupId.hash(key), true)) throw notResting(key);
+        if (!keyed.order().resume(GroupId.hash(key), true)) throw notResting(key);
     }
 
     /**
@@ -101,11 +130,11 @@ public final class KeyAdministration {
     public void deadLetter(Subscription subscription, String key) {
         KeyedTurns keyed = dispatcher.feed(subscription).keyed();
         int hash = GroupId.hash(key);
-        long place = keyed == null ? -1 : keyed.order().restsFor(hash);
+        long place = keyed.order().restsFor(hash);
         if (place < 0) throw notResting(key);
-        checkGivesUp(subscription);
         WaitingMessage first = new WaitingMessage(
                 subscription, Place.priority(place), Place.queueOffset(place), Place.inMemory(place));
+        checkGivesUp(first);
         if (!dispatcher.forwarder().hasRoomFor(first)) throw noRoom(key);
         redeliveries.giveUp(first);
         if (!keyed.isSettled(place)) throw damaged(key);
@@ -118,11 +147,12 @@ public final class KeyAdministration {
     }
 
     /** A dead letter that was given up again would lose its origin. */
-    private void checkGivesUp(Subscription subscription) {
-        if (dispatcher.redeliveryRules().maxDeliveries(subscription.destination()) != Integer.MAX_VALUE) return;
+    private void checkGivesUp(WaitingMessage message) {
+        if (redeliveries.mayDeadLetter(message)) return;
         throw new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
-                subscription.destination() + " is a queue for dead letters, where nothing is given up; re-drive, move"
+                message.subscription().destination()
+                        + " is a queue for dead letters, where nothing is given up; re-drive, move"
                         + " or delete the message instead");
     }
 

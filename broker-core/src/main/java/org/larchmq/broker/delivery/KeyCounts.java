@@ -35,6 +35,6 @@ public final class KeyCounts {
     }
 
     private static KeyOrder<Consumer> orderOf(Feed feed) {
-        return feed == null || feed.keyed() == null ? null : feed.keyed().order();
+        return feed == null ? null : feed.keyed().order();
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.broker.delivery;
 
+import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.order.KeyOrder;
 import org.larchmq.broker.order.Line;
 import org.larchmq.broker.order.Place;
@@ -163,7 +164,14 @@ final class KeyedTurns implements KeyOrder.Turns {
         RedeliveryRules limits = dispatcher.redeliveryRules();
         return attempts > 0
                 && limits.parksKeys(subscription.destination())
-                && attempts >= limits.maxDeliveries(subscription.destination())
+                && new Redeliveries(dispatcher)
+                        .isSpent(
+                                new WaitingMessage(
+                                        subscription,
+                                        Place.priority(place),
+                                        Place.queueOffset(place),
+                                        Place.inMemory(place)),
+                                attempts)
                 && !order.isRetried(hash);
     }
 

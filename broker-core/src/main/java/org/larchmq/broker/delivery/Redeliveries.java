@@ -91,7 +91,7 @@ public final class Redeliveries {
             long offset = held.queueOffset(end);
             if (held.inMemory(end) || held.priority(end) != priority || cursor.isSettled(offset)) break;
             int attempts = 1 + cursor.attempts(offset);
-            if (isSpent(subscription, attempts) || delayAfter(attempts, subscription) != delay) break;
+            if (isAtLimit(subscription, attempts) || delayAfter(attempts, subscription) != delay) break;
         }
         return end;
     }
@@ -194,7 +194,7 @@ public final class Redeliveries {
         }
         int attempts = 1 + cursor.attempts(offset);
         boolean isParked = !attempt.said.isDeadLetter() && isParked(message, attempts);
-        boolean isGivenUp = !isParked && isGivenUp(subscription, attempts, attempt.said);
+        boolean isGivenUp = !isParked && isGivenUp(message, attempts, attempt.said);
         boolean isPutOff = isGivenUp
                 && !attempt.said.isDeadLetter()
                 && dispatcher.dueDeadLetters().isBusy(subscription);
@@ -253,7 +253,19 @@ public final class Redeliveries {
         feed.makeReady(priority, offset, false, 0);
     }
 
-    private boolean isSpent(Subscription subscription, int attempts) {
+    /** Whether a message has used up its attempts, and is to be dead-lettered or parked. */
+    boolean isSpent(WaitingMessage message, int attempts) {
+        return isAtLimit(message.subscription(), attempts) && mayDeadLetter(message);
+    }
+
+    boolean mayDeadLetter(WaitingMessage message) {
+        RedeliveryRules rules = dispatcher.redeliveryRules();
+        Destination destination = message.subscription().destination();
+        if (rules.maxDeliveries(destination) == Integer.MAX_VALUE) return false;
+        return !rules.keepsDeadLetters(destination) || !dispatcher.forwarder().isDeadLetter(message);
+    }
+
+    private boolean isAtLimit(Subscription subscription, int attempts) {
         return attempts >= dispatcher.redeliveryRules().maxDeliveries(subscription.destination());
     }
 
@@ -262,7 +274,7 @@ public final class Redeliveries {
      */
     private boolean isParked(WaitingMessage message, int attempts) {
         Subscription subscription = message.subscription();
-        return isSpent(subscription, attempts)
+        return isSpent(message, attempts)
                 && dispatcher.redeliveryRules().parksKeys(subscription.destination())
                 && dispatcher
                         .feed(subscription)
@@ -271,9 +283,8 @@ public final class Redeliveries {
     }
 
     /** Where messages are never given up no application can have that. */
-    private boolean isGivenUp(Subscription subscription, int attempts, OnReturn said) {
-        int most = dispatcher.redeliveryRules().maxDeliveries(subscription.destination());
-        return attempts >= most || said.isDeadLetter() && most != Integer.MAX_VALUE;
+    private boolean isGivenUp(WaitingMessage message, int attempts, OnReturn said) {
+        return said.isDeadLetter() ? mayDeadLetter(message) : isSpent(message, attempts);
     }
 
     /** Milliseconds until the next attempt when so many have failed. */
@@ -326,7 +337,7 @@ public final class Redeliveries {
         int attempts = cursor.attempts(offset);
         WaitingMessage message = new WaitingMessage(subscription, priority, offset, false);
         boolean isParked = isParked(message, attempts);
-        boolean isGivenUp = !isParked && isSpent(subscription, attempts);
+        boolean isGivenUp = !isParked && isSpent(message, attempts);
         if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
             if (dispatcher.dueDeadLetters().isBusy(subscription)) giveUpLater(message, attempts, Attempt.OF_A_BRANCH);
             else giveUp(message, attempts, Attempt.OF_A_BRANCH);
@@ -351,9 +362,9 @@ public final class Redeliveries {
      * @return false when it is to be delivered
      */
     boolean giveUpIfSpent(WaitingMessage message, int attempts, boolean hasKey) {
-        if (!isSpent(message.subscription(), attempts)) return false;
+        if (!isSpent(message, attempts)) return false;
         KeyedTurns keyed = dispatcher.feed(message.subscription()).keyed();
-        if (hasKey && keyed != null && keyed.parksKeys()) return false;
+        if (hasKey && keyed.parksKeys()) return false;
         NoRoom.tryOrWait(message, dispatcher, () -> {
             boolean hasRoom = dispatcher.forwarder().hasRoomFor(message);
             if (hasRoom) forward(message, attempts, new Attempt("", OnReturn.NOTHING_SAID));

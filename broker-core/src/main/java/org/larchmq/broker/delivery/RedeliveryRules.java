@@ -10,6 +10,12 @@ public interface RedeliveryRules {
     /** Attempts after which a message of this destination is dead-lettered; {@link Integer#MAX_VALUE} for never. */
     int maxDeliveries(Destination destination);
 
+    /** Whether dead letters stay in this queue however often they fail, so that they keep their origin. */
+    boolean keepsDeadLetters(Destination destination);
+
+    /** Whether a rule for this destination says what happens when a delivery fails. */
+    boolean hasRedeliveryRule(Destination destination);
+
     /** Milliseconds before the next attempt when {@code attempts} have failed. */
     long delayMillis(Destination destination, int attempts);
 

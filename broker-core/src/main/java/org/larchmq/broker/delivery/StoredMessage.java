@@ -36,6 +36,7 @@ final class StoredMessage {
     private int payloadAt;
     private int keyHashOfRow;
     private int reads;
+    private long loadedOffset;
 
     StoredMessage(CommitLog log) {
         this.log = log;
@@ -74,6 +75,7 @@ final class StoredMessage {
      */
     void load(Lane lane, long queueOffset, boolean inMemory) {
         reads++;
+        loadedOffset = queueOffset;
         keyHashOfRow = inMemory ? 0 : RowFlags.keyHash(row.flags());
         if (inMemory) {
             MemoryQueue.Message message = lane.inMemory().get(queueOffset);
@@ -134,6 +136,16 @@ final class StoredMessage {
     /** When the entry of the loaded message was written; {@link DeliveryDetails#NOT_STORED} for one in memory. */
     long storedAtMillis() {
         return payloadAt < 0 ? DeliveryDetails.NOT_STORED : EntryTime.millis(buffer, payloadAt);
+    }
+
+    DeliveryDetails details() {
+        return new DeliveryDetails(loadedOffset, storedAtMillis());
+    }
+
+    /** Whether the loaded message was dead-lettered by this subscription. */
+    boolean wasDeadLetteredBy(int subscriptionId) {
+        Detour detour = payloadAt < 0 ? null : StoredPayload.detour(buffer, payloadAt);
+        return detour != null && subscriptionId != 0 && detour.givenUpBy() == subscriptionId;
     }
 
     /** The destination it was sent to. */

@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.selector.Selectors;
@@ -60,12 +61,21 @@ final class TopicFilter {
 
     /** A message whose properties are malformed matches no selector. */
     boolean wants(ByteBuffer buffer, int at, int deliveryCount, String publisher) {
+        return wants(buffer, at, deliveryCount, publisher, Map.of());
+    }
+
+    boolean wants(ByteBuffer buffer, int at, int deliveryCount, String publisher, Map<String, Object> delivery) {
         if (unwantedPublisher != null && unwantedPublisher.equals(publisher)) return false;
         if (selector == null) return true;
         try {
-            return selector.matches(buffer, at, deliveryCount);
+            return selector.matches(buffer, at, deliveryCount, delivery);
         } catch (ProtocolException e) {
             return false;
         }
+    }
+
+    /** Whether the selector can be evaluated only after a message is stored. */
+    boolean usesDeliveryProperties() {
+        return selector != null && selector.usesDeliveryProperties();
     }
 }

@@ -107,4 +107,8 @@ public final class Guard {
     static String target(DestinationKind kind, String name) {
         return (kind.isTemporary() ? "temporary://" : kind.isTopic() ? "topic://" : "queue://") + name;
     }
+
+    public Backlogs backlogs() {
+        return backlogs;
+    }
 }

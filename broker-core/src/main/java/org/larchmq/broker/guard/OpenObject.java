@@ -5,7 +5,7 @@ public enum OpenObject {
     PRODUCER("sending sessions", 160),
     DESTINATION("opened destinations", 160),
     /** The estimate includes a subscription that ends with the consumer. */
-    CONSUMER("consumers and browsers", 2048),
+    CONSUMER("consumers and browsers", 3072),
     HALF_GROUP("groups of half messages", 384),
     /** Work for a branch of a distributed transaction, which may outlive the branch. */
     BRANCH_WORK("open transactions", 512);

@@ -285,7 +285,7 @@ public final class SessionGuard {
             Answer.Refused tooFast =
                     message.isLarge() ? null : whyTooFast(); // a large one was asked about when it began
             if (tooFast != null) return tooFast;
-            int pauseMillis = backlog == null ? 0 : backlog.admit(message);
+            int pauseMillis = backlog == null ? 0 : backlog.admit(message, client.publisher());
             if (pauseMillis == Backlog.FULL)
                 return overLimit(Guard.target(destination.kind(), destination.name()), backlog.whyFull());
             charge(1, message.size());

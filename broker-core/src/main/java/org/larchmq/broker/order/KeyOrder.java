@@ -41,7 +41,7 @@ public final class KeyOrder<C extends Taker> {
     /** Of the consumers that take whatever comes next. */
     private final Line<C> everything;
 
-    private final Map<C, ArrayDeque<Key<C>>> stalled = new IdentityHashMap<>();
+    private final Map<C, ArrayDeque<Key<C>>> stalled = new IdentityHashMap<>(1);
     private final Rests<C> resting = new Rests<>();
     private int passedOver;
 
@@ -310,6 +310,12 @@ public final class KeyOrder<C extends Taker> {
         key.endRest();
         goOn(key);
         return true;
+    }
+
+    /** Whether a key is parked or waits for a redelivery. */
+    public boolean isResting(int hash) {
+        Key<C> key = keys.get(hash);
+        return key != null && key.isResting();
     }
 
     /** The message for which a key rests or is parked; -1 for any other key, and when that is settled. */

@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationRules;
@@ -59,6 +61,50 @@ public final class DestinationPolicy {
         Map<DestinationSetting<?>, Object> values = remembered.get(destination);
         if (values == null) values = remember(destination);
         return (T) values.get(setting);
+    }
+
+    /** Whether a rule that matches the destination has the setting, as opposed to a broker-wide value. */
+    public boolean hasRule(Destination destination, DestinationSetting<?> setting) {
+        catchUp();
+        return Stream.of(configuredRules, runTimeRules)
+                .filter(rules -> rules.sets(setting))
+                .flatMap(rules -> rules.of(destination.isTopic(), destination.name()).stream())
+                .anyMatch(rule -> rule.values().containsKey(setting));
+    }
+
+    /** Returns why a value cannot take effect for any destination that the pattern matches. */
+    Optional<String> whyIneffective(DestinationPattern pattern, DestinationSetting<?> setting, String text) {
+        if (pattern.isTopic()) return Optional.empty();
+        Object value = setting.read(text);
+        String prefix = setting.name() + "=" + text + " has no effect on " + pattern + ": ";
+        if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
+            return Optional.of(
+                    prefix + "a full queue always rejects senders. Use a time to live to discard old messages");
+        }
+        if (!pattern.isExact()) return Optional.empty();
+        if (setting == DestinationSettings.EXPIRY_QUEUE && value.equals(Optional.of(pattern.name()))) {
+            return Optional.of(prefix + "a queue cannot be its own expiry queue. Name another queue");
+        }
+        if (setting == DestinationSettings.MAX_DELIVERIES && isOwnDeadLetterQueue(pattern.name())) {
+            return Optional.of(prefix + "it is its own dead-letter queue. Set its redelivery.deadLetterQueue first");
+        }
+        return Optional.empty();
+    }
+
+    private boolean isOwnDeadLetterQueue(String queue) {
+        return explain(false, queue).stream()
+                .anyMatch(each -> each.setting == DestinationSettings.DEAD_LETTER_QUEUE && each.text.equals(queue));
+    }
+
+    /** Describes the configured and stored rules that cannot take effect. They do not prevent a start. */
+    public List<String> ineffectiveRules() {
+        List<String> found = new ArrayList<>();
+        for (DestinationRules rules : List.of(configured.rules(), DestinationRules.parse(runTime.values()))) {
+            rules.values()
+                    .forEach((pattern, values) -> values.forEach((setting, text) ->
+                            whyIneffective(pattern, setting, text).ifPresent(found::add)));
+        }
+        return found;
     }
 
     /** Whether a setting has a value for any destination. */
@@ -147,7 +193,7 @@ public final class DestinationPolicy {
         }
     }
 
-    /** Whether a destination is a queue for dead letters or expired messages, of any other: nothing is given up there. */
+    /** Whether a destination is a queue for dead letters or expired messages, of any other. */
     public boolean isDeadLetterQueue(Destination destination) {
         catchUp();
         if (destination.isTopic()) return false;

@@ -62,6 +62,9 @@ public final class SettingChanges {
         DestinationPattern.parse(pattern);
         DestinationSetting<?> setting = DestinationSettings.find(name);
         String canonical = setting.canonical(value);
+        policy.whyIneffective(DestinationPattern.parse(pattern), setting, value).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
         if (current.size() >= MOST
                 && !current.values().getOrDefault(pattern, Map.of()).containsKey(name)) {
             throw new ProtocolException(

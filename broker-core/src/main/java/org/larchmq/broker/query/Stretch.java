@@ -14,6 +14,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
+import org.larchmq.store.log.EntryTime;
 import org.larchmq.store.queue.Row;
 
 /** The messages of one priority that a subscription waits for, either in the log or in memory. */
@@ -41,7 +42,7 @@ record Stretch(Lane lane, Cursor cursor, boolean inMemory) {
         return cursor.unsettled(end());
     }
 
-    /** Since when a message could be delivered, by its sender's clock; 0 when it does not say or cannot be read. */
+    /** When a message was sent, became due or was forwarded here; 0 when it does not say or cannot be read. */
     long sinceMillis(CommitLog log, long offset) {
         if (inMemory) {
             MemoryQueue.Message message = lane.inMemory().get(offset);
@@ -53,7 +54,9 @@ record Stretch(Lane lane, Cursor cursor, boolean inMemory) {
             lane.logged().read(offset, row);
             if (ShardState.isVolatile(row.flags()) && offset < lane.volatileLostBelow()) return 0;
             ByteBuffer payload = log.read(row.physicalOffset(), row.sizeBytes());
-            return sinceMillis(payload, StoredPayload.messageAt(payload, payload.position()));
+            long sentMillis = sinceMillis(payload, StoredPayload.messageAt(payload, payload.position()));
+            boolean wasForwarded = StoredPayload.detour(payload, payload.position()) != null;
+            return wasForwarded ? Math.max(sentMillis, EntryTime.millis(payload, payload.position())) : sentMillis;
         } catch (StoreException e) {
             return 0; // delivery and the scrub report damage
         }

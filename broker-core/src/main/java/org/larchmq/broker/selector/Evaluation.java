@@ -3,10 +3,13 @@ package org.larchmq.broker.selector;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import org.larchmq.message.ByteReader;
+import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Utf8;
 import org.larchmq.message.Values;
 
 /**
@@ -33,6 +36,8 @@ final class Evaluation {
     private ByteBuffer message;
     private int at;
     private int deliveryCount;
+    private byte[][] propertyNames;
+    private Map<String, Object> deliveryProperties;
     private int workLeft;
     private long workSoFar;
 
@@ -45,19 +50,30 @@ final class Evaluation {
     }
 
     /** @param names the properties that will be asked for, as {@link SortedStrings} */
-    void begin(ByteBuffer encoded, int from, int count, byte[][] names, int registerCount) {
+    void begin(
+            ByteBuffer encoded, int from, int count, byte[][] names, int registerCount, Map<String, Object> delivery) {
         checkBounds(encoded, from);
         message = encoded;
         at = from;
         deliveryCount = count;
         workLeft = WORK_LIMIT;
         if (registers.length < registerCount) addRegisters(registerCount);
-        if (names.length > 0) findProperties(names);
+        propertyNames = names;
+        deliveryProperties = delivery;
+        try {
+            if (names.length > 0) findProperties(names);
+        } catch (ProtocolException e) {
+            // a dead letter with malformed properties is delivered with its delivery properties alone
+            if (!delivery.containsKey(DeliveryProperties.REASON)) throw e;
+            Arrays.fill(valueAt, ABSENT);
+        }
     }
 
     void end(int registerCount) {
         workSoFar += LEAST_WORK + WORK_LIMIT - workLeft;
         message = null;
+        propertyNames = null;
+        deliveryProperties = null;
         reader.reset(NOTHING, 0, 0);
         for (int i = 0; i < registerCount; i++) registers[i].source = null;
     }
@@ -80,6 +96,7 @@ final class Evaluation {
 
     /** Loads the property whose name has this index in the names. */
     void property(int index, Value into) {
+        if (!deliveryProperties.isEmpty() && loadDeliveryProperty(index, into)) return;
         int typeAt = valueAt[index];
         if (typeAt == ABSENT) {
             into.kind = Value.NULL;
@@ -98,6 +115,17 @@ final class Evaluation {
             case Values.STRING -> into.setString(message, valueAt + 4, message.getInt(valueAt));
             default -> into.kind = Value.UNFIT; // bytes and char are no property types
         }
+    }
+
+    private boolean loadDeliveryProperty(int index, Value into) {
+        Object value = deliveryProperties.get(new String(propertyNames[index], StandardCharsets.UTF_8));
+        if (value instanceof String text) {
+            byte[] bytes = Utf8.encode(text);
+            into.setString(ByteBuffer.wrap(bytes), 0, bytes.length);
+        } else if (value instanceof Number number) {
+            into.setExact(number instanceof Long ? Value.LONG : Value.INT, number.longValue());
+        }
+        return value != null;
     }
 
     void header(Header header, Value into) {

@@ -1,7 +1,10 @@
 package org.larchmq.broker.selector;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 
@@ -42,12 +45,15 @@ public final class Selector {
     private final int registers;
     private final int[] tagHashes;
     private final boolean asksOnlyForTags;
+    private final boolean usesDeliveryProperties;
 
     Selector(String text, Expression condition, byte[][] names, int registers) {
         this.text = text;
         this.condition = condition;
         this.names = names;
         this.registers = registers;
+        this.usesDeliveryProperties = Arrays.stream(names)
+                .anyMatch(name -> DeliveryProperties.NAMES.contains(new String(name, StandardCharsets.UTF_8)));
         this.tagHashes = TagHashes.requiredBy(condition);
         this.asksOnlyForTags = TagHashes.asksOnlyForTags(condition);
     }
@@ -69,8 +75,13 @@ public final class Selector {
      * @throws ProtocolException when what was looked at is not laid out as a message
      */
     public boolean matches(ByteBuffer message, int at, int deliveryCount) {
+        return matches(message, at, deliveryCount, Map.of());
+    }
+
+    /** Like {@link #matches(ByteBuffer, int, int)}, with the message's {@link DeliveryProperties}. */
+    public boolean matches(ByteBuffer message, int at, int deliveryCount, Map<String, Object> deliveryProperties) {
         Evaluation evaluation = Evaluation.ofThisThread();
-        evaluation.begin(message, at, deliveryCount, names, registers);
+        evaluation.begin(message, at, deliveryCount, names, registers, deliveryProperties);
         try {
             return condition.test(evaluation) == Expression.TRUE;
         } finally {
@@ -106,6 +117,11 @@ public final class Selector {
     /** The tag hashes of which a matching message has one, ascending; empty when {@link #requiresTag} is false. */
     public int[] requiredTagHashes() {
         return tagHashes == null ? new int[0] : tagHashes.clone();
+    }
+
+    /** Whether it names one of the {@link DeliveryProperties}. */
+    public boolean usesDeliveryProperties() {
+        return usesDeliveryProperties;
     }
 
     /** What was parsed. */

@@ -201,7 +201,9 @@ public final class Shard {
         delayed.start();
         halves.begin();
         expiry.begin();
-        backlogs.look();
+        backlogs.begin();
+        for (String rule : destinationPolicy.ineffectiveRules())
+            LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
         review.begin();
     }
 

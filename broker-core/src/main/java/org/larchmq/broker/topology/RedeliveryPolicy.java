@@ -7,7 +7,7 @@ import org.larchmq.broker.settings.DestinationSettings.Exhausted;
 import org.larchmq.broker.settings.DestinationSettings.Ordering;
 import org.larchmq.broker.state.Destination;
 
-/** What is set for redelivery. Messages in a dead-letter queue itself are never given up. */
+/** What is set for redelivery. A queue never forwards to itself. */
 public final class RedeliveryPolicy implements RedeliveryRules {
     /** When so many have failed and nothing gives the message up: nobody is to be kept busy by it. */
     private static final int MOST_ATTEMPTS_AT_ONCE = 100;
@@ -26,7 +26,8 @@ public final class RedeliveryPolicy implements RedeliveryRules {
 
     @Override
     public int maxDeliveries(Destination destination) {
-        if (policy.isDeadLetterQueue(destination)) return Integer.MAX_VALUE;
+        if (isQueue(destination, policy.of(destination, DestinationSettings.DEAD_LETTER_QUEUE)))
+            return Integer.MAX_VALUE;
         return policy.of(destination, DestinationSettings.MAX_DELIVERIES);
     }
 
@@ -63,14 +64,37 @@ public final class RedeliveryPolicy implements RedeliveryRules {
 
     @Override
     public boolean keepsExpired(Destination destination) {
-        return policy.of(destination, DestinationSettings.EXPIRY_QUEUE).isPresent()
-                && !destination.kind().isTemporary()
-                && !policy.isDeadLetterQueue(destination);
+        return policy.of(destination, DestinationSettings.EXPIRY_QUEUE)
+                        .filter(name -> !isQueue(destination, name))
+                        .isPresent()
+                && !destination.kind().isTemporary();
     }
 
     @Override
     public Destination expiryQueueOf(Destination destination) {
         return destinations.openOwn(
                 policy.of(destination, DestinationSettings.EXPIRY_QUEUE).orElseThrow());
+    }
+
+    @Override
+    public boolean keepsDeadLetters(Destination destination) {
+        return policy.isDeadLetterQueue(destination) && !hasAttemptsRule(destination);
+    }
+
+    @Override
+    public boolean hasRedeliveryRule(Destination destination) {
+        return parksKeys(destination)
+                || hasAttemptsRule(destination)
+                || policy.hasRule(destination, DestinationSettings.REDELIVERY_DELAYS);
+    }
+
+    private boolean hasAttemptsRule(Destination destination) {
+        return policy.hasRule(destination, DestinationSettings.MAX_DELIVERIES)
+                || policy.hasRule(destination, DestinationSettings.DEAD_LETTER_QUEUE)
+                || policy.hasRule(destination, DestinationSettings.ORDERING_EXHAUSTED);
+    }
+
+    private static boolean isQueue(Destination destination, String name) {
+        return !destination.isTopic() && destination.name().equals(name);
     }
 }

@@ -253,12 +253,12 @@ class BacklogTest {
         assertThat(send(90, 1)).isEqualTo(90);
         var core = new Foundation(broker.shard.state(), broker.journal(), broker.shard.log(), null, broker.loop, clock);
         var limits = new BacklogLimits(100, DestinationSettings.NO_LIMIT, DestinationSettings.NO_LIMIT, false);
-        return new Backlog(null, core, broker.shard.state().find(true, "d"), limits);
+        return new Backlog(null, core, broker.dispatcher(), broker.shard.state().find(true, "d"), limits);
     }
 
     private int admit(Backlog backlog) {
         byte[] bytes = message(1);
-        return backlog.admit(new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length));
+        return backlog.admit(new MessageRef(ByteBuffer.wrap(bytes), 0, bytes.length), "");
     }
 
     @ParameterizedTest
@@ -287,10 +287,11 @@ class BacklogTest {
         assertThat(send(96, 20_000)).isEqualTo(96);
         var core = new Foundation(broker.shard.state(), broker.journal(), broker.shard.log(), null, broker.loop, clock);
         var limits = new BacklogLimits(DestinationSettings.NO_LIMIT, 2 << 20, DestinationSettings.NO_LIMIT, false);
-        Backlog backlog = new Backlog(null, core, broker.shard.state().find(false, "d"), limits);
+        Backlog backlog = new Backlog(
+                null, core, broker.dispatcher(), broker.shard.state().find(false, "d"), limits);
         while (!backlog.catchUp()) broker.run();
         byte[] staged = message(400_000);
-        backlog.admit(new MessageRef(ByteBuffer.wrap(staged), 0, staged.length));
+        backlog.admit(new MessageRef(ByteBuffer.wrap(staged), 0, staged.length), "");
         assertThat(send(1, 1)).isOne();
 
         assertThat(admit(backlog)).isPositive();

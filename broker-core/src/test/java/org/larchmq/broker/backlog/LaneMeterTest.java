@@ -23,11 +23,11 @@ class LaneMeterTest extends OrdersQueue {
     }
 
     private LaneMeter meter(boolean persistent, long limitBytes) {
-        return new LaneMeter(orders().lane(4), !persistent, broker.shard.log(), limitBytes);
+        return new LaneMeter(orders().lane(4), !persistent, broker.shard.log(), limitBytes, 0);
     }
 
     private long bytesFrom(long queueOffset, LaneMeter meter) {
-        return meter.bytes(meter.cursor(subscription()), queueOffset, meter.end());
+        return meter.bytes(subscription(), queueOffset, meter.end());
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class LaneMeterTest extends OrdersQueue {
                 int size = 100 + random.nextInt(1 << random.nextInt(14));
                 sizes.put(post(ofSize(size).persistent(persistent)), size);
             }
-            assertThat(meter.catchUp()).isTrue();
+            assertThat(meter.catchUp(broker.dispatcher()::sweepOf)).isTrue();
             long exact = sizes.values().stream().mapToLong(size -> size).sum();
             assertThat(bytesFrom(0, meter)).as("step %d", step).isBetween(exact - limit / 64, exact + limit / 64);
         }
@@ -57,7 +57,7 @@ class LaneMeterTest extends OrdersQueue {
         int[] sizes = new Random(1).ints(900, 100, 1_000).toArray();
         for (int size : sizes) post(ofSize(size));
         LaneMeter meter = meter(true, 1_000);
-        meter.catchUp();
+        meter.catchUp(broker.dispatcher()::sweepOf);
         for (int from : new int[] {0, 750, 899}) {
             assertThat(bytesFrom(from, meter))
                     .isEqualTo(IntStream.of(sizes).skip(from).sum());
@@ -70,9 +70,9 @@ class LaneMeterTest extends OrdersQueue {
         send(messages, ofSize(size));
         send(ofSize(size + 500));
         LaneMeter meter = meter(true, 1 << 30);
-        assertThat(meter.catchUp()).isFalse();
+        assertThat(meter.catchUp(broker.dispatcher()::sweepOf)).isFalse();
         assertThat(bytesFrom(0, meter)).isEqualTo((messages + 1L) * size);
-        assertThat(meter.catchUp()).isTrue();
+        assertThat(meter.catchUp(broker.dispatcher()::sweepOf)).isTrue();
         assertThat(bytesFrom(0, meter)).isEqualTo((messages + 1L) * size + 500);
     }
 
@@ -81,16 +81,16 @@ class LaneMeterTest extends OrdersQueue {
         send(3, ofSize(1_000));
         restartWithDamageAt(1);
         LaneMeter meter = meter(true, 10_000);
-        assertThat(meter.catchUp()).isTrue();
+        assertThat(meter.catchUp(broker.dispatcher()::sweepOf)).isTrue();
         assertThat(bytesFrom(0, meter)).isEqualTo(2_000);
     }
 
     @Test
     void moreArrivalTimesThanAreKeptMakeNoMessageOlder() {
-        Draft misdated = message().stampedAhead(86_400_000);
+        Draft misdated = message().persistent(false).stampedAhead(86_400_000);
         long began = clock.currentTimeMillis();
         post(misdated);
-        LaneMeter meter = meter(true, 1_000);
+        LaneMeter meter = meter(false, 1_000);
         for (int offset = 0; offset < 400; offset++) {
             meter.noteEnd(began + offset, 1);
             post(misdated);

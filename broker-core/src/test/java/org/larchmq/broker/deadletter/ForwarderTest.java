@@ -118,11 +118,11 @@ class ForwarderTest {
     @Test
     void whatWasNotGivenUpCannotBeBroughtBack() {
         WaitingMessage sent = send(queue("orders"), true);
-        assertRefused(ErrorCode.ILLEGAL_STATE, () -> forwarder().redrive(sent), "was not given up");
+        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(sent), "was not given up");
         forwarder().move(sent, queue("b"));
         broker.run();
         WaitingMessage moved = new WaitingMessage(queue("b").onlySubscription(), 4, 0, false);
-        assertRefused(ErrorCode.ILLEGAL_STATE, () -> forwarder().redrive(moved), "was not given up");
+        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(moved), "was not given up");
         assertThat(receive("b")).hasSize(1);
     }
 
@@ -134,9 +134,9 @@ class ForwarderTest {
         assertThat(broker.answer(then -> client.delete(orders.id(), then)).code())
                 .isEqualTo(ErrorCode.OK);
         WaitingMessage dead = new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false);
-        assertRefused(ErrorCode.INVALID_DESTINATION, () -> forwarder().redrive(dead), "'orders'", "make it again");
+        assertRefused(ErrorCode.INVALID_DESTINATION, () -> redrive(dead), "'orders'", "make it again");
         queue("orders");
-        assertThat(forwarder().redrive(dead)).isTrue();
+        assertThat(redrive(dead)).isTrue();
         broker.run();
         assertThat(receive("orders")).hasSize(1);
         assertThat(receive("dead")).isEmpty();
@@ -150,7 +150,7 @@ class ForwarderTest {
         Subscription subscription = orders.onlySubscription();
         broker.shard.state().settleInMemory(subscription, 4, 0);
         assertThat(forwarder().move(inMemory, queue("b"))).isFalse();
-        assertThat(forwarder().redrive(inMemory)).isFalse();
+        assertThat(redrive(inMemory)).isFalse();
         forwarder().giveUp(inMemory, queue("b"), WHY);
         broker.run();
         assertThat(receive("b")).isEmpty();
@@ -257,7 +257,7 @@ class ForwarderTest {
         broker.run();
         WaitingMessage dead = new WaitingMessage(queue("DLQ").onlySubscription(), 4, 0, false);
 
-        assertRefused(ErrorCode.SUBSCRIPTION_UNKNOWN, () -> forwarder().redrive(dead), "not durable");
+        assertRefused(ErrorCode.SUBSCRIPTION_UNKNOWN, () -> redrive(dead), "not durable");
     }
 
     @Test
@@ -326,7 +326,7 @@ class ForwarderTest {
         assertThat(receive("dead").get(0).trail())
                 .isEqualTo(new Trail(
                         DestinationKind.QUEUE, "orders", "", "given up", "", 3, clock.currentTimeMillis(), "", 0));
-        forwarder().redrive(new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false));
+        redrive(new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false));
         assertThat(receive("dead")).isEmpty();
         assertThat(receive("orders").get(0).body()).isEqualTo(body);
     }
@@ -336,5 +336,9 @@ class ForwarderTest {
         Trail trail = forwarder().trailOf(null, 999, queue("dead"));
         assertThat(trail.originName()).isEqualTo("(deleted)");
         assertThat(trail.reason()).startsWith("UNDECIDED");
+    }
+
+    private boolean redrive(WaitingMessage message) {
+        return forwarder().redrive(message, (subscription, content) -> {});
     }
 }

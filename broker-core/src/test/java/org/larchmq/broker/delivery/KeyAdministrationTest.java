@@ -127,7 +127,8 @@ class KeyAdministrationTest extends OrdersQueue {
         Worker alone = subscriber("", 0, 10, "");
         sendKeys("a");
         alone.retryAfter(1, 60_000);
-        assertThat(administration().list(subscription(), 0, 10).items()).isEmpty();
+        assertThat(administration().list(List.of(subscription()), 0, 10).items())
+                .isEmpty();
         assertThatThrownBy(() -> administration().retry(subscription(), "a")).hasMessageContaining("'a' waits neither");
         assertThatThrownBy(() -> administration().deadLetter(subscription(), "a"))
                 .hasMessageContaining("'a' waits neither");
@@ -139,7 +140,7 @@ class KeyAdministrationTest extends OrdersQueue {
         for (int number : numbers(1, 30)) send(message().key("" + number));
         List<Integer> listed = new ArrayList<>();
         for (String after = "0"; !after.isEmpty(); ) {
-            Page<KeyView> page = administration().list(subscription(), Integer.parseInt(after), 10);
+            Page<KeyView> page = administration().list(List.of(subscription()), Integer.parseInt(after), 10);
             for (KeyView key : page.items()) {
                 listed.add(Integer.valueOf(key.name()));
                 worker.acknowledge(Integer.parseInt(key.name()));

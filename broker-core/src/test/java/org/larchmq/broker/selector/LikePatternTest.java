@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class LikePatternTest {
     private static boolean matches(String pattern, int escape, String text) {
         byte[] bytes = Utf8.encode("x" + text + "ab"); // what stands around it does not count
         Evaluation evaluation = Evaluation.ofThisThread();
-        evaluation.begin(TestMessage.with().encode(), 0, 1, new byte[0][], 0);
+        evaluation.begin(TestMessage.with().encode(), 0, 1, new byte[0][], 0, Map.of());
         int result = new LikePattern(pattern, escape).test(ByteBuffer.wrap(bytes), 1, bytes.length - 3, evaluation);
         evaluation.end(0);
         return result == Expression.TRUE;
@@ -74,7 +75,7 @@ class LikePatternTest {
     void aPatternThatTakesTooLongIsUnknown() {
         byte[] text = "a".repeat(10_000).getBytes(java.nio.charset.StandardCharsets.US_ASCII);
         Evaluation evaluation = Evaluation.ofThisThread();
-        evaluation.begin(TestMessage.with().encode(), 0, 1, new byte[0][], 0);
+        evaluation.begin(TestMessage.with().encode(), 0, 1, new byte[0][], 0, Map.of());
         LikePattern slow = new LikePattern("%" + "a".repeat(5_000) + "b", NO_ESCAPE);
         assertThat(slow.test(ByteBuffer.wrap(text), 0, text.length, evaluation)).isEqualTo(Expression.UNKNOWN);
         evaluation.end(0);

@@ -43,8 +43,9 @@ final class PendingOperations {
             Parameter.futureTime("due", "The new delivery time, such as 2030-01-31T08:00:00Z.");
     private static final Parameter<String> TRANSACTION =
             Parameter.text("id", "The branch or half message, as list shows it.");
-    private static final Parameter<String> OWNER =
-            Parameter.text("queue", "The name of the queue; with a client id, of a subscription.");
+    private static final Parameter<String> OWNER = Parameter.text(
+            "queue",
+            "The name of the queue; with a client id, of a subscription; topic://NAME for unnamed subscribers.");
     private static final Parameter<Optional<String>> CLIENT = Parameter.text(
                     "client", "The client id of the subscription; empty for none.")
             .optional();
@@ -194,8 +195,11 @@ final class PendingOperations {
     private static KeyOwner owner(Call call) {
         return call.get(CLIENT)
                 .map(client -> new KeyOwner(true, call.get(OWNER), client))
-                .orElseGet(
-                        () -> new KeyOwner(false, Address.parse(call.get(OWNER)).queue(), ""));
+                .orElseGet(() -> owner(Address.parse(call.get(OWNER))));
+    }
+
+    private static KeyOwner owner(Address address) {
+        return address.isTopic() ? KeyOwner.ofTopic(address.name()) : new KeyOwner(false, address.name(), "");
     }
 
     private static Outcome decideKey(Call call, boolean deadLetters) {

@@ -1,0 +1,118 @@
+package org.larchmq.broker.delivery;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.selector.Selector;
+import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.RowFlags;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.MessageRef;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+
+/**
+ * Settles the messages of a topic that one subscription does not select, without waiting for a consumer to skip them.
+ * Its progress is transient. Shard thread only.
+ */
+@NullMarked
+public final class SubscriptionSweep {
+    private final Subscription subscription;
+    private final HandOver handOver;
+    private final Dispatcher dispatcher;
+    private final long[] sweptLogged = new long[Destination.PRIORITIES];
+    private final long[] sweptInMemory = new long[Destination.PRIORITIES];
+
+    /** Bounds the work of one step, which several sweeps may share. */
+    public static final class Step {
+        private final long selectorWorkBefore = Selector.workSoFar();
+        private int rowsLeft = 2048;
+        private int bytesLeft = 1 << 20;
+
+        public boolean isOver() {
+            return rowsLeft <= 0 || bytesLeft <= 0 || Selector.workSoFar() - selectorWorkBefore > Dispatcher.MOST_WORK;
+        }
+    }
+
+    private SubscriptionSweep(Subscription subscription, HandOver handOver, Dispatcher dispatcher) {
+        this.subscription = subscription;
+        this.handOver = handOver;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Returns null if the subscription takes every message. Those scheduled before it was created are not for it. */
+    static @Nullable SubscriptionSweep ifNeeded(Subscription subscription, HandOver handOver, Dispatcher dispatcher) {
+        Destination topic = subscription.destination();
+        boolean isNeeded = topic.isTopic() && (handOver.filter() != null || topic.delayedMessages() > 0);
+        return isNeeded ? new SubscriptionSweep(subscription, handOver, dispatcher) : null;
+    }
+
+    /** Whether the subscription has a selector or noLocal. */
+    public boolean hasFilter() {
+        return handOver.filter() != null;
+    }
+
+    /** False only if the subscription will not get a message that is about to be published. */
+    public boolean maySelect(MessageRef message, String publisher) {
+        return handOver.wants(message.buffer(), message.at(), publisher);
+    }
+
+    /** Returns the offset below which the subscription selects every unsettled message. */
+    public long sweptEnd(int priority, boolean inMemory) {
+        return (inMemory ? sweptInMemory : sweptLogged)[priority];
+    }
+
+    /**
+     * Continues the sweep. The caller schedules a commit cycle.
+     *
+     * @return whether it has reached the end of every lane
+     * @throws StoreException if the log is full; the next call repeats the work
+     */
+    public boolean advance(Step step) {
+        if (subscription.isGone()) return true;
+        for (int priority = Destination.PRIORITIES - 1; priority >= 0; priority--) {
+            Lane lane = subscription.destination().lane(priority);
+            if (lane != null && !(advance(lane, false, step) && advance(lane, true, step))) return false;
+        }
+        return true;
+    }
+
+    private boolean advance(Lane lane, boolean inMemory, Step step) {
+        int priority = lane.priority();
+        long[] swept = inMemory ? sweptInMemory : sweptLogged;
+        long end = inMemory ? lane.inMemory().endOffset() : lane.logged().endOffset();
+        if (swept[priority] >= end) return true;
+        Cursor cursor = inMemory ? subscription.inMemory(priority) : subscription.logged(priority);
+        Settling unselected = new Settling(dispatcher);
+        long offset = cursor.firstUnsettledFrom(swept[priority]);
+        for (; offset < end && !step.isOver(); offset = cursor.firstUnsettledFrom(offset + 1)) {
+            step.rowsLeft--;
+            boolean wasDelivered =
+                    cursor.attempts(offset) > 0 || !dispatcher.isAvailable(subscription, priority, offset, inMemory);
+            if (!wasDelivered && !isSelected(lane, offset, inMemory, step)) {
+                unselected.settle(subscription, priority, offset, inMemory);
+            }
+        }
+        unselected.write();
+        swept[priority] = Math.min(offset, end);
+        return offset >= end;
+    }
+
+    private boolean isSelected(Lane lane, long offset, boolean inMemory, Step step) {
+        StoredMessage message = dispatcher.message();
+        if (!message.loadRow(lane, offset, inMemory)) return false;
+        TopicFilter filter = handOver.filter();
+        if (filter != null && !filter.mayWantTag(message.tagHash(lane, offset, inMemory))) return false;
+        // the row of a scheduled message has no group hash
+        if (filter == null && message.keyHash(lane, offset, inMemory) != RowFlags.KEY_IN_MESSAGE) return true;
+        try {
+            boolean isSelected = handOver.isFor(lane, offset, inMemory);
+            step.bytesLeft -= message.size();
+            return isSelected;
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return true; // delivery reports the corruption
+        }
+    }
+}
