@@ -62,6 +62,8 @@ public enum FrameType {
      * before those that have not asked. When nothing is left the broker sends RECALL to a consumer that holds messages.
      */
     ASK(0x12),
+    /** {@link ClaimGroupsFrame}. */
+    CLAIM_GROUPS(0x38, 5),
     /**
      * requestId 4, consumerId 4, messages 4, bytes 4: a browser's next messages. REPLY follows them; its value is 1 at
      * the end, 0 when there may be more. The first one takes the snapshot.

@@ -53,6 +53,7 @@ final class FrameWalk {
             case PING -> in.getLong();
             case PONG -> in.skip(12);
             case ADMIN, UNSUBSCRIBE, SET_CLIENT_ID -> admin(in);
+            case CLAIM_GROUPS -> ClaimGroupsFrame.decode(in);
             case ASK, RECALL -> in.skip(4);
             case BROWSE -> in.skip(16);
             case SEND, RESEND -> send(in);

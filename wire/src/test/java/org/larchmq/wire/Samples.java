@@ -129,6 +129,7 @@ final class Samples {
             case DRAIN -> out.putInt(16).putInt(3).putByte(1);
             case UNSUBSCRIBE -> out.putInt(17).putShortString("eu1");
             case SET_CLIENT_ID -> out.putInt(18).putShortString("shop1");
+            case CLAIM_GROUPS -> out.putInt(3).putInt(1).putInt(2).putByte(0);
             case ASK, RECALL -> out.putInt(3);
             case BROWSE -> out.putInt(19).putInt(3).putInt(100).putInt(1 << 20);
             case SEEN -> out.putInt(3).putLong(41);

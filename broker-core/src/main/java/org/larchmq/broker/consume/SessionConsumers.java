@@ -11,9 +11,11 @@ import java.util.Set;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.delivery.BranchHoldings;
 import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.delivery.GroupClaims;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -91,7 +93,10 @@ public final class SessionConsumers {
                 selectorTexts.add(id, request.source().selector().length());
             boolean durable = terms.durable() && destination.isTopic();
             if (durable) cycle.doneWhenCommitted(output, requestId); // whoever has made it, it may not be committed yet
-            else output.answered(requestId, Answer.DONE);
+            else
+                output.answered(
+                        requestId,
+                        find(id).feed().needsTracking(find(id)) ? Answer.Fact.TRACKING_ADVISED : Answer.DONE);
             cycle.schedule();
         } catch (ProtocolException e) {
             refuse(requestId, e.code(), e.getMessage());
@@ -208,6 +213,19 @@ public final class SessionConsumers {
         }
         consumer.returnLastCredit();
         consumer.feed().consumerReady();
+        cycle.schedule();
+    }
+
+    /** @param branch null for none */
+    public void claimGroups(int consumerId, List<Integer> siblingIds, BranchHoldings branch) {
+        Consumer consumer = find(consumerId);
+        if (consumer == null || consumer.isClosed()) return;
+        Set<Consumer> siblings = new LinkedHashSet<>();
+        for (int id : siblingIds) {
+            Consumer sibling = find(id);
+            if (sibling != null && sibling.feed() == consumer.feed()) siblings.add(sibling);
+        }
+        GroupClaims.claim(consumer, siblings, branch);
         cycle.schedule();
     }
 

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
+import org.larchmq.broker.order.Place;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 
@@ -31,6 +33,8 @@ public final class BranchHoldings {
 
     private GivingBack givingBack;
     private int softGivenBack;
+    /** Whether a consumer that works for the branch may get more messages of its groups. */
+    private boolean areGroupsResumed;
 
     public BranchHoldings(Dispatcher dispatcher, Redeliveries redeliveries) {
         this.dispatcher = dispatcher;
@@ -45,13 +49,39 @@ public final class BranchHoldings {
         acknowledged.addLastOfEach(last);
         if (!last.isEmpty()) dispatcher.branchKeys().addUnlogged(this);
         acknowledged.releaseHolders(false);
-        closeKeys(acknowledged);
+        closeKeys(acknowledged.logged(), acknowledged.soft());
+        closeResumedGroups();
+    }
+
+    /** Returns the places of its messages in a subscription. Their groups are closed again when the next work ends. */
+    long[] resumeGroups(Subscription subscription) {
+        areGroupsResumed = true;
+        LongStream.Builder places = LongStream.builder();
+        for (AckList.Part part : logged.parts()) {
+            if (part.subscriptionId() != subscription.id()) continue;
+            OffsetRanges ranges = part.queueOffsets();
+            for (int i = 0; i < ranges.size(); i++) {
+                long end = ranges.from(i) + ranges.count(i);
+                for (long offset = ranges.from(i); offset < end; offset++)
+                    places.add(Place.of(part.priority(), offset, false));
+            }
+        }
+        for (Settling.Received message : soft) {
+            if (message.subscription() == subscription)
+                places.add(Place.of(message.priority(), message.queueOffset(), message.inMemory()));
+        }
+        return places.build().toArray();
+    }
+
+    private void closeResumedGroups() {
+        if (areGroupsResumed) closeKeys(logged, soft);
+        areGroupsResumed = false;
     }
 
     /** Until the branch ends, nobody gets more of the keys that it holds: not even its consumer, for other work. */
-    private void closeKeys(Settling acknowledged) {
-        dispatcher.branchKeys().closed(acknowledged.logged());
-        for (Settling.Received message : acknowledged.soft()) {
+    private void closeKeys(AckList ofLog, List<Settling.Received> others) {
+        dispatcher.branchKeys().closed(ofLog);
+        for (Settling.Received message : others) {
             feedOf(message).heldKeys().close(message.priority(), message.queueOffset(), message.inMemory());
         }
     }
@@ -66,6 +96,7 @@ public final class BranchHoldings {
 
     /** The branch is prepared: the log names what it holds, except {@link #hasSoft}. */
     public void prepared() {
+        closeResumedGroups();
         if (!hasSoft()) dispatcher.branchKeys().removeUnlogged(this);
     }
 
@@ -119,6 +150,7 @@ public final class BranchHoldings {
      * Redeliveries#giveBackAll}). When the log has no room this throws, and goes on where it was when it is called again.
      */
     public void giveBackLost() {
+        closeResumedGroups();
         if (givingBack == null) {
             givingBack = new GivingBack(dispatcher, redeliveries, loggedButTheLast(), GivingBack.How.FLAGGED);
             soft.removeAll(new HashSet<>(last.values()));

@@ -105,6 +105,11 @@ public final class Feed {
         consumer.recallEnded();
     }
 
+    /** Whether a consumer is untracked although the destination has redelivery rules. */
+    public boolean needsTracking(Consumer consumer) {
+        return consumer.isUntracked() && dispatcher.redeliveryRules().hasRedeliveryRule(subscription.destination());
+    }
+
     /** Number of open consumers. */
     public int consumers() {
         return consumers.size();

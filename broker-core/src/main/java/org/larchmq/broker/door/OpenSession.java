@@ -1,6 +1,7 @@
 package org.larchmq.broker.door;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
@@ -259,6 +260,12 @@ public final class OpenSession implements BrokerSession {
     }
 
     // ---- branches of distributed transactions
+
+    @Override
+    public void claimGroups(int consumerId, List<Integer> siblings, BranchId branch) {
+        begin();
+        consumers.claimGroups(consumerId, siblings, branch == null ? null : branches.holdingsOf(client, branch));
+    }
 
     @Override
     public void startBranch(int requestId, BranchStart start) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Keeps the order within each key of one subscription, with a lease per key: while a consumer holds messages of a key, only
@@ -182,6 +183,29 @@ public final class KeyOrder<C extends Taker> {
     public void close(long place) {
         Key<C> key = held.get(place);
         if (key != null) key.closed = true;
+    }
+
+    /** Moves the lease on the key of a held message to another consumer, if the present holder yields it. */
+    public void transfer(long place, Predicate<C> yields, C taker, Line<C> line) {
+        Key<C> key = held.get(place);
+        if (key != null && !key.closed && key.holder != null && yields.test(key.holder)) lease(key, taker, line);
+    }
+
+    /** Leases to a consumer those keys whose held messages all belong to the branch that it works for. */
+    public void reopen(long[] placesOfBranch, C taker, Line<C> line) {
+        Map<Key<C>, Integer> counts = new IdentityHashMap<>();
+        for (long place : placesOfBranch) {
+            Key<C> key = held.get(place);
+            if (key != null && counts.merge(key, 1, Integer::sum) == key.held) lease(key, taker, line);
+        }
+    }
+
+    private void lease(Key<C> key, C taker, Line<C> line) {
+        key.holder = taker;
+        key.line = line;
+        key.closed = taker.isLending();
+        key.stalledFor = null;
+        goOn(key);
     }
 
     /** A message has had its turn in a line and cannot be given to anybody there now. */

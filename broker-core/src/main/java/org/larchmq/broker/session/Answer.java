@@ -14,6 +14,8 @@ public sealed interface Answer {
         DONE,
         /** A browser has seen the whole queue. */
         END_OF_QUEUE,
+        /** The untracked consumer is open, but its topic's redelivery rules apply only to one that acknowledges. */
+        TRACKING_ADVISED,
         /** There was nothing to prepare, and the branch is forgotten. */
         READ_ONLY,
         /** The transaction is committed. */

@@ -1,6 +1,7 @@
 package org.larchmq.broker.session;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
@@ -105,6 +106,15 @@ public interface BrokerSession {
 
     /** An application waits for a message of this consumer, which is served before others. */
     void applicationWaits(int consumerId);
+
+    /**
+     * Lets a consumer continue the message groups that its own transaction holds. The client must return this consumer's
+     * prefetched messages of those groups when the transaction rolls back or its work for the branch ends.
+     *
+     * @param siblings other consumers of the transaction
+     * @param branch   the XA branch that the consumer works for; null for none
+     */
+    void claimGroups(int consumerId, List<Integer> siblings, BranchId branch);
 
     /** Answers when everything that a consumer can have now was delivered; its credit may be taken back then. */
     void drain(int requestId, int consumerId, boolean takesCreditBack);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.delivery.BranchHoldings;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.Journal;
@@ -83,6 +84,12 @@ public final class Branches {
         open.workBegins(branch, session);
         session.workFor(start.transactionId(), branch.staged);
         answer(client, requestId, Answer.DONE);
+    }
+
+    /** Returns what an open branch has received; null if the client cannot work for the branch. */
+    public BranchHoldings holdingsOf(Client client, BranchId id) {
+        OpenBranch branch = visible(client, id);
+        return branch == null || branch.isRolledBack() ? null : branch.holdings;
     }
 
     private OpenBranch joined(Client client, int requestId, BranchId id) {

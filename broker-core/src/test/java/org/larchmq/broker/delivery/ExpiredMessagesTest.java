@@ -78,7 +78,7 @@ class ExpiredMessagesTest extends OrdersQueue {
 
     @Test
     void aQueueThatKeepsItsOwnExpiredMessagesComesToRest() {
-        set("expiry.queue", "orders");
+        admin("destination set queue://>\texpiry.queue\torders");
         send(message().expiresAfter(1_000));
         pass(120_000);
         assertThat(orders().counted(Traffic.Event.EXPIRED)).isOne();

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.shard.OrdersQueue;
 import org.larchmq.broker.shard.Worker;
+import org.larchmq.message.BranchId;
 
 /** Each way in which a held message ends reaches those who wait for its key, and not too early. */
 class HeldKeysTest extends OrdersQueue {
@@ -74,13 +75,15 @@ class HeldKeysTest extends OrdersQueue {
     }
 
     @Test
-    void anUnsharedSubscriptionHoldsNoKeys() {
+    void groupOfUnsharedSubscriptionWaitsForItsBranch() {
         Worker alone = subscriber("", 0, 10, "");
         sendKeys("aa");
         alone.fail(1, MALFORMED);
-        alone.endBranch("x", 2);
+        BranchId branch = alone.prepareBranch("x", 2);
         sendKeys("a");
-        assertGot(alone, 1, 2, 3);
+        assertGot(alone, 1, 2);
+        commit(branch);
+        assertGot(alone, 3);
         assertThat(numbersIn("DLQ")).containsExactly(1);
     }
 }

@@ -1,7 +1,6 @@
 package org.larchmq.broker.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.ArrayList;
@@ -123,15 +122,13 @@ class KeyAdministrationTest extends OrdersQueue {
     }
 
     @Test
-    void anUnsharedSubscriptionHasNoKeysToDecide() {
+    void groupOfUnsharedSubscriptionCanBeRetried() {
         Worker alone = subscriber("", 0, 10, "");
         sendKeys("a");
         alone.retryAfter(1, 60_000);
-        assertThat(administration().list(List.of(subscription()), 0, 10).items())
-                .isEmpty();
-        assertThatThrownBy(() -> administration().retry(subscription(), "a")).hasMessageContaining("'a' waits neither");
-        assertThatThrownBy(() -> administration().deadLetter(subscription(), "a"))
-                .hasMessageContaining("'a' waits neither");
+        administration().retry(subscription(), "a");
+        alone.credit(0);
+        assertGot(alone, 1, 1);
     }
 
     @Test

@@ -27,7 +27,7 @@ class ObjectMemoryTest {
         assertThat(memory.budget().used()).isEqualTo(LIMIT_BYTES / 4 * 3);
         for (int i = 0; i < 100; i++) takeAll(connect(true));
         assertThat(memory.budget().used()).isEqualTo(LIMIT_BYTES);
-        assertThat(takeAll(connect(true))).isEqualTo(8);
+        assertThat(takeAll(connect(true))).isEqualTo(5);
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.larchmq.protocol.larch;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.Reply;
 import org.larchmq.wire.Frames.TransactionOutcome;
 import org.larchmq.wire.XaFrames;
@@ -52,6 +53,7 @@ final class AnswerFrames {
         return switch (fact) {
             case DONE -> 0;
             case END_OF_QUEUE -> 1;
+            case TRACKING_ADVISED -> Frames.CreateConsumer.TRACKING_ADVISED;
             case READ_ONLY -> XaFrames.READ_ONLY;
             case COMMITTED -> TransactionOutcome.COMMITTED;
             case NOT_COMMITTED -> TransactionOutcome.NOT_COMMITTED;

@@ -3,6 +3,7 @@ package org.larchmq.protocol.larch;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.message.ByteReader;
+import org.larchmq.wire.ClaimGroupsFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.CreateConsumer;
@@ -24,6 +25,10 @@ final class ConsumerFrames implements FrameFamily {
                 int bytes = in.getInt();
                 in.end();
                 broker.credit(consumerId, messages, bytes);
+            }
+            case CLAIM_GROUPS -> {
+                ClaimGroupsFrame claim = ClaimGroupsFrame.decode(in);
+                broker.claimGroups(claim.consumerId(), claim.siblings(), claim.branch());
             }
             case ASK -> {
                 int consumerId = in.getInt();

@@ -56,7 +56,7 @@ final class Requests {
     private void read(LarchSession session, FrameType type) {
         switch (type) {
             case RETURN, RETURN_SAYING, SEEN -> settlements.read(session, type, in);
-            case CREDIT, ASK, DRAIN, CREATE_CONSUMER, CLOSE_CONSUMER, BROWSE, UNSUBSCRIBE ->
+            case CREDIT, ASK, CLAIM_GROUPS, DRAIN, CREATE_CONSUMER, CLOSE_CONSUMER, BROWSE, UNSUBSCRIBE ->
                 consumers.read(session, type, in);
             case COMMIT, COMMIT_NAMED, ROLLBACK, TRANSACTION_OUTCOME -> transactions.read(session, type, in);
             case SEND_LARGE, PRODUCER, PRODUCER_CLOSED -> sends.read(session, type, in);

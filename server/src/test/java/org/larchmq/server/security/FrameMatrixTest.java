@@ -147,6 +147,13 @@ class FrameMatrixTest {
                 NOTHING,
                 take.andThen(s -> s.peer.write(FrameType.ASK, out -> out.putInt(ID))));
         row(
+                FrameType.CLAIM_GROUPS,
+                "",
+                "consume",
+                NOTHING,
+                take.andThen(s -> s.peer.write(
+                        FrameType.CLAIM_GROUPS, out -> out.putInt(ID).putInt(0).putByte(0))));
+        row(
                 FrameType.DRAIN,
                 "",
                 "consume",

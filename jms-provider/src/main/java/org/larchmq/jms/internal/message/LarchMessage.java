@@ -231,6 +231,8 @@ public class LarchMessage extends MessageHeaders {
     /** The earliest time of delivery that the message itself asks for, in milliseconds since 1970; 0 for none. */
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
+        // a received message was due already; after a reschedule its property still has the original time
+        if (properties().isReadOnly()) return 0;
         String name = ExtensionProperties.DELIVER_AT;
         Object value = property(name);
         if (value == null) {

@@ -38,6 +38,7 @@ public final class ConsumerInbox implements ReturnNotes {
     private final MessageBuffer buffer = new MessageBuffer();
     private final AckRanges delivered = new AckRanges();
     private final SeenKeys keys = new SeenKeys();
+    private boolean isTrackingAdvised;
     private final Notes notes = new Notes(delivered);
     private final AckRanges settled = new AckRanges();
     private final AckRanges unreadable = new AckRanges();
@@ -410,5 +411,14 @@ public final class ConsumerInbox implements ReturnNotes {
 
     void fail(JMSException why) {
         failure = why;
+    }
+
+    /** See {@link org.larchmq.wire.Frames.CreateConsumer#TRACKING_ADVISED}. For the thread that opens the consumer. */
+    public boolean isTrackingAdvised() {
+        return isTrackingAdvised;
+    }
+
+    public void setTrackingAdvised(boolean isAdvised) {
+        isTrackingAdvised = isAdvised;
     }
 }

@@ -4,6 +4,7 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Delivered;
@@ -150,14 +151,20 @@ public final class Redelivery {
 
     /** Gives back what has the key of a message that was refused here. The refusal must have been flushed. */
     public void returnFollowers() throws JMSException {
-        Binding.Route route = binding.route();
+        returnFollowers(binding.route(), out -> {});
+    }
+
+    /** @param beforeCredit encodes frames that must follow the returns and precede any new delivery */
+    void returnFollowers(Binding.Route route, Consumer<ByteWriter> beforeCredit) throws JMSException {
         link.unlessLost(route.transport(), () -> {
             ByteWriter frames = new ByteWriter(64);
-            if (!encodeFollowers(route, frames)) return;
+            boolean isSuspended = encodeFollowers(route, frames);
             try {
-                sendWithCredit(route, frames);
+                beforeCredit.accept(frames);
+                if (isSuspended) sendWithCredit(route, frames);
+                else send(route.transport(), frames);
             } finally {
-                resume();
+                if (isSuspended) resume();
             }
         });
     }

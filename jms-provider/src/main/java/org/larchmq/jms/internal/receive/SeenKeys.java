@@ -21,6 +21,21 @@ final class SeenKeys {
     void add(Delivered message) {
         int hash = groupId.hash(message.frame(), message.at());
         hasOthers |= hash == 0;
+        add(hash);
+    }
+
+    /** Adds the keys that another consumer has seen in the same transaction. */
+    void addAll(SeenKeys other) {
+        for (int i = 0; i < other.count; i++) add(other.hashes[i]);
+        areTooMany |= other.areTooMany;
+    }
+
+    /** Treats every key as seen. */
+    void addUnknown() {
+        areTooMany = true;
+    }
+
+    private void add(int hash) {
         if (hash == 0 || areTooMany || has(hash)) return;
         areTooMany = count == MOST;
         if (areTooMany) return;
@@ -46,7 +61,7 @@ final class SeenKeys {
 
     /** Whether no message with a key was seen. */
     boolean isEmpty() {
-        return count == 0;
+        return count == 0 && !areTooMany;
     }
 
     void clear() {

@@ -46,9 +46,18 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
         session.connection().destinations().checkMayConsume(request.from());
         boolean isAutomatic = session.parts().inbox().acknowledger().isAutomatic();
         boolean tracked = session.parts().branchWork() != null || !(request.isAlone() && isAutomatic);
+        return open(session, request, tracked);
+    }
+
+    private static LarchConsumer open(SessionCore session, ConsumerRequest request, boolean tracked)
+            throws JMSException {
         ConsumerInbox consumer = session.parts().consumers().open(request, tracked);
         LarchConsumer made = new LarchConsumer(session, consumer, request);
         session.parts().consumers().add(made);
+        if (!tracked && consumer.isTrackingAdvised()) {
+            made.close();
+            return open(session, request, true);
+        }
         session.parts().credits().grantIfRunning(consumer);
         return made;
     }
@@ -106,6 +115,7 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
 
     private Delivered delivered(long timeoutMillis, boolean hold) throws JMSException {
         checkMayReceive();
+        session.parts().groups().claimFor(consumer);
         boolean asks = timeoutMillis == NO_WAIT && receiver.needsAsking(consumer);
         if (timeoutMillis != NO_WAIT || asks) credits.demand(consumer);
         if (asks) credits.drain(consumer);
@@ -174,6 +184,7 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
         }
         session.parts().consumers().setListener(consumer, listener);
         if (listener == null) return;
+        session.parts().groups().claimFor(consumer);
         session.dispatcher().ensureStarted();
         credits.grantIfRunning(consumer);
     }

@@ -83,7 +83,8 @@ final class OpenConsumers {
 
     /** Returns false when the session has left the transport meanwhile, so that the consumer must be made again. */
     private boolean openOn(Transport on, ConsumerInbox consumer) throws JMSException {
-        on.callOrThrow(timeoutMillis, consumer.creation());
+        Frames.Reply reply = on.callOrThrow(timeoutMillis, consumer.creation());
+        consumer.setTrackingAdvised(reply.value() == CreateConsumer.TRACKING_ADVISED);
         if (inbox.add(consumer, on)) return true;
         if (!inbox.isClosed()) return false;
         inbox.close(consumer);

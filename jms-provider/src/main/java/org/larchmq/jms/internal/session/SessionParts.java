@@ -8,6 +8,7 @@ import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.receive.AckMode;
 import org.larchmq.jms.internal.receive.Credits;
 import org.larchmq.jms.internal.receive.Expiry;
+import org.larchmq.jms.internal.receive.GroupClaimer;
 import org.larchmq.jms.internal.receive.LentMessages;
 import org.larchmq.jms.internal.receive.ListenerFeed;
 import org.larchmq.jms.internal.receive.Receiver;
@@ -34,6 +35,7 @@ final class SessionParts {
     private final ListenerFeed feed;
     private final Credits credits;
     private final Redelivery redelivery;
+    private final GroupClaimer groups;
     private final OpenConsumers consumers;
     private final SessionBrowsers browsers;
     private final LentMessages lent;
@@ -52,6 +54,7 @@ final class SessionParts {
         expiry = new Expiry(options.discardExpired(), connection.clock());
         inbox = new SessionInbox(binding, mode);
         redelivery = new Redelivery(inbox, options.requestTimeoutMillis());
+        groups = new GroupClaimer(inbox, redelivery);
         receiver = new Receiver(inbox, expiry, redelivery);
         feed = new ListenerFeed(inbox, expiry);
         credits = new Credits(inbox, options.requestTimeoutMillis());
@@ -67,7 +70,7 @@ final class SessionParts {
                         binding, connection.destinations(), producer, connection::nextTransactionId, options)
                 : null;
         transaction = isTransacted ? new Transaction(binding, inbox, messages, producer, options) : null;
-        branchWork = forBranches ? new BranchWork(binding, inbox, redelivery, messages) : null;
+        branchWork = forBranches ? new BranchWork(binding, inbox, redelivery, groups, messages) : null;
         TransactedSends sends = isTransacted ? transaction : forBranches ? branchWork : TransactedSends.NONE;
         sender = new MessageSender(binding, connection.destinations(), producer, sends, completions, options);
         batches = new BatchSender(sender, sends, () -> ofBatches(connection, producer), options.requestTimeoutMillis());
@@ -158,5 +161,9 @@ final class SessionParts {
 
     BatchSender batches() {
         return batches;
+    }
+
+    GroupClaimer groups() {
+        return groups;
     }
 }

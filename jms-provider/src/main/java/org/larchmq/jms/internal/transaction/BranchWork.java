@@ -5,6 +5,7 @@ import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.jms.internal.receive.GroupClaimer;
 import org.larchmq.jms.internal.receive.Redelivery;
 import org.larchmq.jms.internal.receive.SessionInbox;
 import org.larchmq.jms.internal.send.TransactedSends;
@@ -31,16 +32,23 @@ public final class BranchWork implements TransactedSends {
     private final Binding binding;
     private final SessionInbox inbox;
     private final Redelivery redelivery;
+    private final GroupClaimer groups;
     private final TransactionMessages messages;
     private final ByteWriter acknowledgements = new ByteWriter(256);
     private final ByteWriter followers = new ByteWriter(64);
     private Association association;
     private volatile boolean working;
 
-    public BranchWork(Binding binding, SessionInbox inbox, Redelivery redelivery, TransactionMessages messages) {
+    public BranchWork(
+            Binding binding,
+            SessionInbox inbox,
+            Redelivery redelivery,
+            GroupClaimer groups,
+            TransactionMessages messages) {
         this.binding = binding;
         this.inbox = inbox;
         this.redelivery = redelivery;
+        this.groups = groups;
         this.messages = messages;
         messages.beforeStaging(() -> {
             if (working) association.tellStart(); // or the broker would not know whose they are
@@ -84,6 +92,7 @@ public final class BranchWork implements TransactedSends {
     /** Makes what is sent and received from now on part of a branch. */
     void begin(Association with) {
         association = with;
+        groups.continueBranch(with.joins() || with.hasEnded() ? with.branch() : null);
         messages.forget(with.stagingId());
         inbox.setAbandoned(false);
         working = true;
@@ -112,6 +121,7 @@ public final class BranchWork implements TransactedSends {
      */
     HandedOver handOver(int flags) throws JMSException {
         working = false;
+        groups.continueBranch(null);
         Binding.Route route = binding.usable();
         messages.unsent().renewTemporaries(route.transport());
         acknowledgements.clear();
