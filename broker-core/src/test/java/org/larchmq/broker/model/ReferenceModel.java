@@ -1,0 +1,311 @@
+package org.larchmq.broker.model;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The documented messaging semantics, on plain lists. It shares no code with the broker. A queue is a destination with one
+ * subscription, and each subscription has its own copy of a message.
+ */
+final class ReferenceModel {
+    static final long NONE = Long.MAX_VALUE;
+    static final String SPENT = "not consumed after the last attempt";
+
+    final Map<String, Dest> destinations = new LinkedHashMap<>();
+    /** How often each rule was applied, so that a test can tell that its seeds reach them all. */
+    final Map<String, Integer> coverage = new TreeMap<>();
+
+    long nowMillis;
+    private final List<Scheduled> scheduled = new ArrayList<>();
+    private long rank;
+
+    /** @param group null for none */
+    record Msg(
+            int number,
+            String tag,
+            String group,
+            int priority,
+            boolean persistent,
+            long dueMillis,
+            long expiresMillis) {}
+
+    record Filter(String selector, Predicate<Copy> test) {
+        static final Filter ALL = new Filter("", copy -> true);
+    }
+
+    private record Scheduled(Msg msg, Dest to, List<Sub> subscribers) {}
+
+    /** A destination and its settings. */
+    static final class Dest {
+        final String name;
+        final boolean isTopic;
+        final List<Sub> subs = new ArrayList<>();
+        boolean paused;
+        boolean ordered = true;
+        boolean parks;
+        boolean dropsOldest;
+        long maxDeliveries = NONE;
+        long retryMillis;
+        long maxMessages = NONE;
+        long maxAgeMillis = NONE;
+        Dest deadLetterQueue;
+        Dest expiryQueue;
+
+        Dest(String name, boolean isTopic) {
+            this.name = name;
+            this.isTopic = isTopic;
+            if (!isTopic) subs.add(new Sub(this, "", true, true, Filter.ALL));
+        }
+
+        Sub queue() {
+            return subs.get(0);
+        }
+
+        @Override
+        public String toString() {
+            return (isTopic ? "topic://" : "queue://") + name;
+        }
+    }
+
+    static final class Sub {
+        final Dest dest;
+        final String name;
+        final boolean durable;
+        final boolean shared;
+        final Filter filter;
+        /** Unsettled messages, in order of arrival. */
+        final List<Copy> copies = new ArrayList<>();
+
+        Sub(Dest dest, String name, boolean durable, boolean shared, Filter filter) {
+            this.dest = dest;
+            this.name = name;
+            this.durable = durable;
+            this.shared = shared;
+            this.filter = filter;
+        }
+
+        @Override
+        public String toString() {
+            return dest + "/" + name;
+        }
+    }
+
+    /** A message in one subscription. */
+    static final class Copy {
+        final Msg msg;
+        final Sub sub;
+        /** Orders the copies of a subscription. No order is promised among equal ranks. */
+        long rank;
+
+        long arrivedMillis;
+        long readyMillis;
+        int attempts;
+        /** The transaction that has received it; null for none. */
+        Object holder;
+        /** Null unless it was forwarded. */
+        Sub origin;
+        /** Empty unless it is a dead letter. */
+        String reason = "";
+
+        int redriven;
+
+        Copy(Msg msg, Sub sub) {
+            this.msg = msg;
+            this.sub = sub;
+        }
+
+        @Override
+        public String toString() {
+            return msg.number + (origin == null ? "" : " from " + origin + " '" + reason + "' redriven " + redriven);
+        }
+    }
+
+    Stream<Sub> subs() {
+        return destinations.values().stream().flatMap(dest -> dest.subs.stream());
+    }
+
+    /** The subscriptions that a message to this destination is offered to. */
+    List<Sub> subscribersOf(Dest to) {
+        return List.copyOf(to.subs);
+    }
+
+    void covered(String rule) {
+        coverage.merge(rule, 1, Integer::sum);
+    }
+
+    // ---- sending
+
+    /** Returns false if a limit rejects the message. */
+    boolean send(Dest to, Msg msg) {
+        if (subscribersOf(to).stream().anyMatch(sub -> selects(sub, msg) && rejectsSenders(sub))) return false;
+        if (msg.dueMillis > nowMillis) scheduled.add(new Scheduled(msg, to, subscribersOf(to)));
+        else publish(msg, subscribersOf(to));
+        return true;
+    }
+
+    private static boolean selects(Sub sub, Msg msg) {
+        return sub.filter.test.test(new Copy(msg, sub));
+    }
+
+    private boolean rejectsSenders(Sub sub) {
+        if (sub.dest.dropsOldest) return false;
+        long delayed = sub.filter == Filter.ALL
+                ? scheduled.stream().filter(each -> each.to == sub.dest).count()
+                : 0;
+        boolean isFull = sub.copies.size() + delayed >= sub.dest.maxMessages;
+        boolean isStale = sub.copies.stream().anyMatch(this::isTooOld);
+        if (isFull || isStale) covered(isFull ? "rejected by count" : "rejected by age");
+        return isFull || isStale;
+    }
+
+    private boolean isTooOld(Copy copy) {
+        return nowMillis - copy.arrivedMillis > copy.sub.dest.maxAgeMillis;
+    }
+
+    private void publish(Msg msg, List<Sub> subscribers) {
+        rank++;
+        for (Sub sub : subscribers) if (selects(sub, msg)) append(msg, sub);
+    }
+
+    private Copy append(Msg msg, Sub to) {
+        Copy copy = new Copy(msg, to);
+        copy.rank = rank;
+        copy.arrivedMillis = nowMillis;
+        to.copies.add(copy);
+        return copy;
+    }
+
+    // ---- receiving
+
+    /** The messages that a transaction may get next: the head of each available group, and the first ungrouped one. */
+    List<Copy> deliverable(Sub sub, Filter filter, Object transaction) {
+        List<Copy> ready = sub.copies.stream()
+                .filter(copy -> copy.holder == null && copy.readyMillis <= nowMillis && filter.test.test(copy))
+                .toList();
+        if (sub.dest.paused) {
+            if (!ready.isEmpty()) covered("paused");
+            return List.of();
+        }
+        return ready.stream()
+                .filter(copy -> ready.stream().noneMatch(other -> precedes(other, copy)))
+                .filter(copy -> sub.copies.stream().noneMatch(other -> blocks(other, copy, transaction)))
+                .toList();
+    }
+
+    private static String groupOf(Copy copy) {
+        return copy.sub.dest.ordered ? copy.msg.group : null;
+    }
+
+    private static boolean precedes(Copy one, Copy other) {
+        if (!Objects.equals(groupOf(one), groupOf(other))) return false;
+        return one.msg.priority == other.msg.priority ? one.rank < other.rank : one.msg.priority > other.msg.priority;
+    }
+
+    private boolean blocks(Copy one, Copy other, Object transaction) {
+        if (groupOf(one) == null || !groupOf(one).equals(groupOf(other))) return false;
+        return one.holder == null ? one.readyMillis > nowMillis : one.holder != transaction;
+    }
+
+    void settle(Copy copy) {
+        copy.sub.copies.remove(copy);
+    }
+
+    void fail(Copy copy) {
+        Dest dest = copy.sub.dest;
+        copy.holder = null;
+        copy.attempts++;
+        if (copy.attempts < dest.maxDeliveries) {
+            copy.readyMillis = nowMillis + dest.retryMillis;
+            if (dest.retryMillis > 0) covered("retry delayed");
+        } else if (dest.parks && groupOf(copy) != null) {
+            copy.readyMillis = NONE;
+            covered(copy.sub.shared ? "parked" : "parked unshared");
+        } else {
+            deadLetter(copy, dest.deadLetterQueue, SPENT);
+            covered(copy.reason.isEmpty() ? "dead-lettered" : "dead-lettered again");
+        }
+    }
+
+    private void deadLetter(Copy copy, Dest queue, String reason) {
+        Copy letter = copy(copy, queue.queue());
+        letter.origin = copy.sub;
+        letter.reason = reason;
+        settle(copy);
+    }
+
+    // ---- administration
+
+    Copy copy(Copy from, Sub to) {
+        Copy copy = append(from.msg, to);
+        copy.origin = from.origin == null ? from.sub : from.origin;
+        copy.reason = from.reason;
+        copy.redriven = from.redriven;
+        return copy;
+    }
+
+    void redrive(Copy letter) {
+        Sub to = letter.origin;
+        if (letter.reason.isEmpty() || !to.durable) return;
+        if (to.dest.dropsOldest && to.copies.size() >= to.dest.maxMessages) return;
+        Copy copy = copy(letter, to);
+        copy.reason = "";
+        copy.redriven++;
+        settle(letter);
+        covered("redriven");
+    }
+
+    // ---- time and crashes
+
+    /** Applies what the broker does in the background until this time. */
+    void advanceTo(long millis) {
+        nowMillis = millis;
+        while (!scheduled.isEmpty() && scheduled.get(0).msg.dueMillis <= nowMillis) {
+            Scheduled due = scheduled.remove(0);
+            publish(due.msg, due.subscribers);
+            covered("due");
+        }
+        rank++;
+        subs().flatMap(sub -> sub.copies.stream())
+                .filter(this::isExpired)
+                .toList()
+                .forEach(this::expire);
+        subs().filter(sub -> sub.dest.dropsOldest).forEach(this::trim);
+        rank++;
+    }
+
+    private boolean isExpired(Copy copy) {
+        return copy.msg.expiresMillis <= nowMillis && copy.reason.isEmpty() && copy.redriven == 0;
+    }
+
+    private void expire(Copy copy) {
+        Dest queue = copy.sub.dest.expiryQueue;
+        if (queue == null) settle(copy);
+        else deadLetter(copy, queue, "expired");
+        covered(queue == null ? "expired" : "expired to queue");
+    }
+
+    /** Unacknowledged messages are never dropped, and those at the head do not count. */
+    private void trim(Sub sub) {
+        for (Copy copy : List.copyOf(sub.copies)) {
+            if (copy.holder != null) continue;
+            boolean isOverCount = sub.copies.size() - sub.copies.indexOf(copy) > sub.dest.maxMessages;
+            if (!isOverCount && !isTooOld(copy)) return;
+            settle(copy);
+            covered(isOverCount ? "dropped by count" : "dropped by age");
+        }
+    }
+
+    void crash() {
+        for (Dest dest : destinations.values()) dest.subs.removeIf(sub -> !sub.durable);
+        subs().forEach(sub -> {
+            sub.copies.removeIf(copy -> !copy.msg.persistent && copy.origin == null);
+            sub.copies.forEach(copy -> copy.holder = null);
+        });
+    }
+}

@@ -1,0 +1,45 @@
+package org.larchmq.broker.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Compares the broker with a simple model while features are combined at random. Repeat one run with -Dseed=N. */
+class ReferenceModelTest {
+    private static final int SEEDS = Integer.getInteger("seeds", Boolean.getBoolean("soak") ? 2_000 : 25);
+    private static final int STEPS = 400;
+
+    @Test
+    void brokerAgreesWithTheModel() {
+        Long onlySeed = Long.getLong("seed");
+        if (onlySeed != null) {
+            new ModelRun(onlySeed).run(STEPS);
+            return;
+        }
+        Set<String> covered = new TreeSet<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            ModelRun run = new ModelRun(seed);
+            run.run(STEPS);
+            covered.addAll(run.model.coverage.keySet());
+        }
+        assertThat(covered)
+                .as("every accepted setting was seen to take effect")
+                .contains(
+                        "paused",
+                        "parked",
+                        "parked unshared",
+                        "retry delayed",
+                        "dead-lettered",
+                        "dead-lettered again",
+                        "redriven",
+                        "due",
+                        "expired",
+                        "expired to queue",
+                        "rejected by count",
+                        "rejected by age",
+                        "dropped by count",
+                        "dropped by age");
+    }
+}
