@@ -699,10 +699,110 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+  /api/v1/destination/retention:
+    get:
+      operationId: destination.retention
+      summary: List how much each destination retains, and how far back.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Retention'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only this queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Where to go on: ''next'' of the page before.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Items on a page at most.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/seek:
+    post:
+      operationId: seek
+      summary: Deliver retained messages again to a queue or durable subscription.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or manage on the destination.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              - to
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+                to:
+                  description: 'Where to start: beginning, a time such as 2030-01-31T08:00:00Z, or a JMSMessageID.'
+                  type: string
+                  maxLength: 100
+                subscription:
+                  description: The name of a durable subscription of the topic.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription, if several have its name.
+                  type: string
+                  maxLength: 8192
+                disconnect:
+                  description: Close the connections of its consumers; without this, consumers prevent the seek.
+                  type: boolean
+                dryRun:
+                  description: Only say what would happen.
+                  type: boolean
   /api/v1/message/browse:
     get:
       operationId: message.browse
-      summary: List the messages of a queue in the order of delivery, without taking them.
+      summary: List the messages of a queue or subscription in the order of delivery, without taking them.
       responses:
         '200':
           description: Done.
@@ -733,9 +833,29 @@ paths:
         in: query
         required: true
         schema:
-          description: The name of the queue.
+          description: The name of a queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: subscription
+        in: query
+        required: false
+        schema:
+          description: The name of a durable subscription of the topic.
+          type: string
+          maxLength: 8192
+      - name: client
+        in: query
+        required: false
+        schema:
+          description: The client id of the subscription, if several have its name.
+          type: string
+          maxLength: 8192
+      - name: retained
+        in: query
+        required: false
+        schema:
+          description: Use the retained messages, consumed or not, instead of the pending ones.
+          type: boolean
       - name: selector
         in: query
         required: false
@@ -764,6 +884,20 @@ paths:
           description: Only dead letters with exactly this cause, or with this reason and no cause.
           type: string
           maxLength: 8192
+      - name: from
+        in: query
+        required: false
+        schema:
+          description: Only messages that the broker stored, or that became due, at this time or later.
+          type: string
+          format: date-time
+      - name: before
+        in: query
+        required: false
+        schema:
+          description: Only messages that the broker stored, or that became due, before this time.
+          type: string
+          format: date-time
       - name: last
         in: query
         required: false
@@ -813,9 +947,29 @@ paths:
         in: query
         required: true
         schema:
-          description: The name of the queue.
+          description: The name of a queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: subscription
+        in: query
+        required: false
+        schema:
+          description: The name of a durable subscription of the topic.
+          type: string
+          maxLength: 8192
+      - name: client
+        in: query
+        required: false
+        schema:
+          description: The client id of the subscription, if several have its name.
+          type: string
+          maxLength: 8192
+      - name: retained
+        in: query
+        required: false
+        schema:
+          description: Use the retained messages, consumed or not, instead of the pending ones.
+          type: boolean
       - name: place
         in: query
         required: true
@@ -850,9 +1004,29 @@ paths:
         in: query
         required: true
         schema:
-          description: The name of the queue.
+          description: The name of a queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: subscription
+        in: query
+        required: false
+        schema:
+          description: The name of a durable subscription of the topic.
+          type: string
+          maxLength: 8192
+      - name: client
+        in: query
+        required: false
+        schema:
+          description: The client id of the subscription, if several have its name.
+          type: string
+          maxLength: 8192
+      - name: retained
+        in: query
+        required: false
+        schema:
+          description: Use the retained messages, consumed or not, instead of the pending ones.
+          type: boolean
       - name: place
         in: query
         required: true
@@ -938,7 +1112,7 @@ paths:
   /api/v1/destination/purge:
     post:
       operationId: destination.purge
-      summary: Delete all messages that wait in a queue; held and delayed ones stay.
+      summary: Delete all pending messages of a queue or subscription; held and delayed ones stay.
       responses:
         '200':
           description: Done.
@@ -960,9 +1134,20 @@ paths:
               - queue
               properties:
                 queue:
-                  description: The name of the queue.
+                  description: The name of a queue, or topic://NAME.
                   type: string
                   maxLength: 8192
+                subscription:
+                  description: The name of a durable subscription of the topic.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription, if several have its name.
+                  type: string
+                  maxLength: 8192
+                retained:
+                  description: Use the retained messages, consumed or not, instead of the pending ones.
+                  type: boolean
                 rate:
                   description: Messages per second at most.
                   type: integer
@@ -975,7 +1160,7 @@ paths:
   /api/v1/message/delete:
     post:
       operationId: message.delete
-      summary: Delete the messages of a queue that match.
+      summary: Delete the messages of a queue or subscription that match.
       responses:
         '200':
           description: Done.
@@ -997,9 +1182,20 @@ paths:
               - queue
               properties:
                 queue:
-                  description: The name of the queue.
+                  description: The name of a queue, or topic://NAME.
                   type: string
                   maxLength: 8192
+                subscription:
+                  description: The name of a durable subscription of the topic.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription, if several have its name.
+                  type: string
+                  maxLength: 8192
+                retained:
+                  description: Use the retained messages, consumed or not, instead of the pending ones.
+                  type: boolean
                 selector:
                   description: Only messages that match this JMS selector.
                   type: string
@@ -1016,6 +1212,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                from:
+                  description: Only messages that the broker stored, or that became due, at this time or later.
+                  type: string
+                  format: date-time
+                before:
+                  description: Only messages that the broker stored, or that became due, before this time.
+                  type: string
+                  format: date-time
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -1059,11 +1263,19 @@ paths:
               - target
               properties:
                 queue:
-                  description: The name of the queue.
+                  description: The name of a queue, or topic://NAME.
                   type: string
                   maxLength: 8192
                 target:
                   description: The queue that they go to; it must exist.
+                  type: string
+                  maxLength: 8192
+                subscription:
+                  description: The name of a durable subscription of the topic.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription, if several have its name.
                   type: string
                   maxLength: 8192
                 selector:
@@ -1082,6 +1294,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                from:
+                  description: Only messages that the broker stored, or that became due, at this time or later.
+                  type: string
+                  format: date-time
+                before:
+                  description: Only messages that the broker stored, or that became due, before this time.
+                  type: string
+                  format: date-time
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -1125,13 +1345,24 @@ paths:
               - target
               properties:
                 queue:
-                  description: The name of the queue.
+                  description: The name of a queue, or topic://NAME.
                   type: string
                   maxLength: 8192
                 target:
                   description: The queue that they go to; it must exist.
                   type: string
                   maxLength: 8192
+                subscription:
+                  description: The name of a durable subscription of the topic.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id of the subscription, if several have its name.
+                  type: string
+                  maxLength: 8192
+                retained:
+                  description: Use the retained messages, consumed or not, instead of the pending ones.
+                  type: boolean
                 selector:
                   description: Only messages that match this JMS selector.
                   type: string
@@ -1148,6 +1379,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                from:
+                  description: Only messages that the broker stored, or that became due, at this time or later.
+                  type: string
+                  format: date-time
+                before:
+                  description: Only messages that the broker stored, or that became due, before this time.
+                  type: string
+                  format: date-time
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -1209,6 +1448,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                from:
+                  description: Only messages that the broker stored, or that became due, at this time or later.
+                  type: string
+                  format: date-time
+                before:
+                  description: Only messages that the broker stored, or that became due, before this time.
+                  type: string
+                  format: date-time
                 place:
                   description: One message, by the place that browse shows.
                   type: string
@@ -2926,6 +3173,7 @@ components:
           - transaction
           - branch
           - half
+          - retention
         name:
           type: string
         messages:
@@ -3074,6 +3322,8 @@ components:
       - type
       - bodyBytes
       - preview
+      - consumed
+      - retained
       properties:
         place:
           type: string
@@ -3096,6 +3346,13 @@ components:
           type: string
         trail:
           $ref: '#/components/schemas/Trail'
+        time:
+          type: string
+          format: date-time
+        consumed:
+          type: boolean
+        retained:
+          type: boolean
     MessageDetails:
       type: object
       additionalProperties: false
@@ -3225,6 +3482,29 @@ components:
           type: string
         remedy:
           type: string
+    Retention:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - messages
+      - sizeBytes
+      - since
+      - truncated
+      properties:
+        destination:
+          type: string
+        messages:
+          type: integer
+          format: int64
+        sizeBytes:
+          type: integer
+          format: int64
+        since:
+          type: string
+          format: date-time
+        truncated:
+          type: boolean
     Role:
       type: object
       additionalProperties: false

@@ -19,9 +19,11 @@ import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.query.Slices;
 import org.larchmq.broker.query.SpaceReport;
+import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.KeyView;
 import org.larchmq.broker.session.Views.Page;
@@ -104,6 +106,10 @@ public final class Administrator {
 
     public Changes changes() {
         return changes;
+    }
+
+    public CompletableFuture<SeekHandler.Result> seek(SeekRequest request) {
+        return rooms.seeks().seek(request);
     }
 
     public CompletableFuture<Figures> figures() {

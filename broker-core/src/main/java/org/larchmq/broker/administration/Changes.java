@@ -23,6 +23,7 @@ import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
@@ -64,9 +65,19 @@ public final class Changes {
             Destination destination = Listings.find(state, isTopic, name);
             rooms.topology().removal().checkUnused(destination);
             long messages = destination.unsettledMessages() + destination.delayedMessages();
+            if (destination.retention() != null) messages += retainedOnly(destination);
             if (!dryRun) rooms.topology().removal().delete(destination);
             return messages;
         });
+    }
+
+    /** Counts the messages that only retention keeps, in a queue or in a topic without subscriptions. */
+    private static long retainedOnly(Destination destination) {
+        Retention retention = destination.retention();
+        if (destination.isTopic()) return retention.messages();
+        return destination.lanes().stream()
+                .mapToLong(lane -> retention.replayable(destination.onlySubscription(), lane.priority(), 0))
+                .sum();
     }
 
     /** Deletes a durable subscription that nobody uses; returns how many messages it had. */

@@ -242,6 +242,13 @@ public final class Backlog {
         return sum;
     }
 
+    void reset() {
+        meters.clear();
+        meteredPriorities = 0;
+        untilMeasurement = 0;
+        observedMillis = 0;
+    }
+
     private void meterNewLanes() {
         for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
             Lane lane = destination.lane(priority);

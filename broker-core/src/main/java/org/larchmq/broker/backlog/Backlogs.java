@@ -102,6 +102,14 @@ public final class Backlogs {
         });
     }
 
+    /** Discards the measurements of a destination after a seek made settled messages pending again. */
+    public void remeasure(Destination destination) {
+        Backlog backlog = of(destination);
+        if (backlog == null) return;
+        backlog.reset();
+        tendSoon(backlog);
+    }
+
     private boolean isGone(Destination destination) {
         return shard.state().destination(destination.id()) != destination;
     }

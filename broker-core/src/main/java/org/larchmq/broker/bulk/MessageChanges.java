@@ -7,11 +7,13 @@ import org.larchmq.broker.deadletter.Forwarder;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
-import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.SelectedMessages;
+import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
@@ -51,7 +53,12 @@ public final class MessageChanges {
     }
 
     /** @param target the queue that messages are moved or copied to; otherwise empty */
-    public record Request(Change change, String queue, MessageFilter filter, String target) {}
+    public record Request(Change change, MessageSource source, MessageFilter filter, String target) {
+        /** A change of the pending messages of a queue. */
+        public Request(Change change, String queue, MessageFilter filter, String target) {
+            this(change, MessageSource.queue(queue), filter, target);
+        }
+    }
 
     /**
      * How one step went.
@@ -76,17 +83,16 @@ public final class MessageChanges {
                     "the disk of the data directory has no room for further copies; free some space, then repeat it");
         }
         // positions mean nothing in another queue that has got the name since
-        String prefix = Listings.find(state, false, request.queue).id() + "/";
+        Subscription source = MessageSources.resolve(state, request.source);
+        String prefix = source.id() + "/";
         if (from.contains("/") && !from.startsWith(prefix)) {
-            throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION, "the queue '" + request.queue + "' was deleted meanwhile");
+            throw new ProtocolException(ErrorCode.INVALID_DESTINATION, request.source + " was deleted meanwhile");
         }
         Destination target = targetOf(request);
         List<WaitingMessage> found = new ArrayList<>();
         SelectedMessages messages = new SelectedMessages(
-                state,
+                source,
                 dispatcher,
-                request.queue,
                 from.substring(from.indexOf('/') + 1),
                 request.filter,
                 (place, deliveries, message, trail) -> found.add(place));
@@ -106,10 +112,11 @@ public final class MessageChanges {
                     ErrorCode.INVALID_DESTINATION,
                     "there is no queue '" + command.target() + "' to put the messages into; create it first");
         }
-        if (command.target().equals(command.queue())) {
+        if (!command.source().isTopic()
+                && command.target().equals(command.source().name())) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "the messages are in '" + command.queue() + "' already; name another queue");
+                    "the messages are in '" + command.target() + "' already; name another queue");
         }
         if (target.kind().isTemporary()) {
             throw new ProtocolException(

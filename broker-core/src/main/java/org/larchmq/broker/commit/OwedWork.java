@@ -36,6 +36,11 @@ public final class OwedWork {
         if (!working && !retrying) work();
     }
 
+    /** Whether no step waits for space in the log. */
+    public boolean isEmpty() {
+        return steps.isEmpty();
+    }
+
     /** Last attempt before a stop in order; false when something is still owed. */
     public boolean finish() {
         work();

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.SessionOutput;
+import org.larchmq.broker.session.TimeRange;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -110,6 +111,7 @@ public final class Browser {
     private final long[] endInMemory = new long[Destination.PRIORITIES];
     private boolean begun;
     private WaitingMessage shown;
+    private TimeRange time = TimeRange.ALL;
     private Position from = Position.BEGIN;
     private int priority = Destination.PRIORITIES - 1;
     private long sequence = 1;
@@ -130,6 +132,11 @@ public final class Browser {
     public void beginAt(Position position) {
         from = position;
         priority = position.priority();
+    }
+
+    /** Shows only messages whose time is in a range. */
+    public void limitTo(TimeRange range) {
+        time = range;
     }
 
     /** Passes over the messages of a priority before an offset. To be called after {@link #beginAt}. */
@@ -193,7 +200,7 @@ public final class Browser {
             nextLogged[p] = queue.logged(p).lowWater();
             endLogged[p] = lane.visibleEnd();
             nextInMemory[p] = queue.inMemory(p).lowWater();
-            endInMemory[p] = lane.inMemory().endOffset();
+            endInMemory[p] = queue.isRetention() ? 0 : lane.inMemory().endOffset();
             if (from.ends().isEmpty()) continue;
             endLogged[p] = Math.min(endLogged[p], from.ends().get(2 * p));
             endInMemory[p] = Math.min(endInMemory[p], from.ends().get(2 * p + 1));
@@ -209,6 +216,11 @@ public final class Browser {
         Cursor inMemory = queue.inMemory(priority);
         while (true) {
             nextLogged[priority] = logged.firstUnsettledFrom(nextLogged[priority]);
+            if (time.isBounded() && queue.isRetention()) {
+                nextLogged[priority] = destination()
+                        .retention()
+                        .nextInRange(priority, nextLogged[priority], time.fromMillis(), time.beforeMillis());
+            }
             nextInMemory[priority] = inMemory.firstUnsettledFrom(nextInMemory[priority]);
             boolean someLogged = nextLogged[priority] < endLogged[priority];
             boolean someInMemory = nextInMemory[priority] < endInMemory[priority];
@@ -238,6 +250,8 @@ public final class Browser {
             return; // reported to the consumer that it would have gone to
         }
         if (message.isExpired(dispatcher.clock())) return;
+        if (!time.contains(message.timeMillis())) return;
+        if (destination().isTopic() && !dispatcher.feed(queue).handOver().selectsLoaded(lane, offset, inMemory)) return;
         int count = dispatcher.feed(queue).handouts().deliveryCount(priority, offset, inMemory);
         if (!matches(message, count)) return;
         int bytes = message.creditBytes();
@@ -248,7 +262,7 @@ public final class Browser {
     }
 
     private boolean matches(StoredMessage message, int deliveryCount) {
-        if (queue.terms().noLocal() && queue.terms().owner().equals(message.publisher())) return false;
+
         if (selector == null) return true;
         try {
             Map<String, Object> delivery =

@@ -20,6 +20,7 @@ import org.larchmq.broker.loop.Earnings;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.Selectors;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DeliveryProperties;
@@ -108,6 +109,27 @@ public final class Dispatcher implements DeliveryTurn {
         Feed made = new Feed(subscription, this);
         if (!subscription.isGone()) feeds.put(subscription, made);
         return made;
+    }
+
+    /** Whether no message of a subscription is held by a consumer, or about to be dead-lettered. */
+    public boolean isIdle(Subscription subscription) {
+        return !isInUse(subscription) && dueDeadLetters.isEmpty();
+    }
+
+    /**
+     * Replaces the feed of an idle subscription after a seek, because group order, scans and reservations assume that settled
+     * messages stay settled. The new feed delivers nothing until the seek and earlier reservations are committed.
+     */
+    public void restart(Subscription subscription) {
+        forget(feed(subscription));
+        Feed feed = feed(subscription);
+        feed.handOver().filterAllInMemory();
+        for (Lane lane : subscription.destination().lanes()) {
+            new Redeliveries(this).recovered(subscription, lane.priority());
+        }
+        feed.collectNews();
+        feed.returnsOwed();
+        whenCommitted(feed::returnsDone);
     }
 
     /** Number of open consumers of a subscription. */
@@ -402,6 +424,11 @@ public final class Dispatcher implements DeliveryTurn {
     /** The {@link DeliveryProperties} of the loaded message. */
     Map<String, Object> deliveryProperties(Subscription subscription) {
         return DeliveryProperties.of(trailOf(subscription), message.details());
+    }
+
+    /** The time of the message that a {@link Browser} is showing. */
+    public long shownTimeMillis() {
+        return message.timeMillis();
     }
 
     StoredMessage message() {

@@ -39,6 +39,10 @@ final class DueDeadLetters {
         while (!waiting.isEmpty() && !isBatchFull()) waiting.remove().run();
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     private boolean isBatchFull() {
         return bytesOfNextBatch.getAsLong() > BYTES_PER_BATCH;
     }

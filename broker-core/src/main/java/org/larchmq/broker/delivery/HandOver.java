@@ -92,6 +92,11 @@ final class HandOver {
     boolean isFor(Lane lane, long offset, boolean inMemory) {
         if (!message.loadRow(lane, offset, inMemory)) return false;
         message.load(lane, offset, inMemory);
+        return selectsLoaded(lane, offset, inMemory);
+    }
+
+    /** Like {@link #isFor}, for the message that is loaded. */
+    boolean selectsLoaded(Lane lane, long offset, boolean inMemory) {
         if (!inMemory && message.wasDelayedBefore(subscription.beganAt())) return false;
         return filter == null || isWanted(handouts.deliveryCount(lane.priority(), offset, inMemory));
     }
@@ -112,6 +117,13 @@ final class HandOver {
     /** Null when everything is wanted. */
     TopicFilter filter() {
         return filter;
+    }
+
+    /** Applies the filter on delivery to all messages now in memory: an earlier feed may have kept them unchecked. */
+    void filterAllInMemory() {
+        if (filter == null) return;
+        for (Lane lane : subscription.destination().lanes())
+            notAskedBelow[lane.priority()] = lane.inMemory().endOffset();
     }
 
     /** Loads the row of a message; false when the message is gone: then it is settled. */

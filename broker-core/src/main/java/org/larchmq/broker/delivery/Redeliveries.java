@@ -314,7 +314,7 @@ public final class Redeliveries {
         }
     }
 
-    private void recovered(Subscription subscription, int priority) {
+    void recovered(Subscription subscription, int priority) {
         long now = dispatcher.clock().currentTimeMillis();
         subscription.logged(priority).backOffs().forEach((offset, readyAt) -> {
             if (readyAt <= now) return;

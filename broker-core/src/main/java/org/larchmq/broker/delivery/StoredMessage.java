@@ -148,6 +148,11 @@ final class StoredMessage {
         return detour != null && subscriptionId != 0 && detour.givenUpBy() == subscriptionId;
     }
 
+    /** See {@link StoredPayload#timeMillis}. A message in memory has only its sender's timestamp, which may be 0. */
+    long timeMillis() {
+        return payloadAt < 0 ? MessageLayout.timestampMillis(buffer, at) : StoredPayload.timeMillis(buffer, payloadAt);
+    }
+
     /** The destination it was sent to. */
     int destinationId() {
         return destinationId;

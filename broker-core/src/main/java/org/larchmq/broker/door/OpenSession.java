@@ -7,6 +7,7 @@ import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
 import org.larchmq.broker.session.Answer;
@@ -19,6 +20,7 @@ import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.SessionTransactions;
@@ -36,6 +38,7 @@ import org.larchmq.store.log.CommitLog;
 public final class OpenSession implements BrokerSession {
     private final Sessions sessions;
     private final Scheduling scheduling;
+    private final SeekHandler seeks;
     private final Client client;
     private final CommitCycle cycle;
     private final CommitLog log;
@@ -51,6 +54,7 @@ public final class OpenSession implements BrokerSession {
     OpenSession(Rooms rooms, Sessions sessions, Client client) {
         this.sessions = sessions;
         this.scheduling = rooms.scheduling();
+        this.seeks = rooms.seeks();
         this.client = client;
         this.cycle = rooms.shard().cycle();
         this.log = rooms.shard().log();
@@ -337,6 +341,12 @@ public final class OpenSession implements BrokerSession {
         else scheduling.run(client, requestId, request);
         if (copies && tooFast == null) destinations.guard().charge(1, (int) (log.endOffset() - before));
         end(before);
+    }
+
+    @Override
+    public void seek(int requestId, SeekRequest request) {
+        begin();
+        seeks.seek(client, requestId, request);
     }
 
     @Override

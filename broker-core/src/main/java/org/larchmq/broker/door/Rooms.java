@@ -5,6 +5,7 @@ import org.larchmq.broker.consume.Consumers;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.SettingChanges;
+import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.topology.Topology;
@@ -22,4 +23,5 @@ public record Rooms(
         Branches branches,
         Halves halves,
         SettingChanges settings,
-        Scheduling scheduling) {}
+        Scheduling scheduling,
+        SeekHandler seeks) {}

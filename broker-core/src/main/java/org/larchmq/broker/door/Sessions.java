@@ -1,9 +1,13 @@
 package org.larchmq.broker.door;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
@@ -41,5 +45,17 @@ public final class Sessions {
     /** All of them, in the order in which they came. */
     public Collection<OpenSession> all() {
         return Collections.unmodifiableCollection(open.values());
+    }
+
+    /** The sessions that have an open consumer of a subscription, or hold its messages. */
+    public List<BrokerSession> consuming(Subscription subscription) {
+        List<BrokerSession> found = new ArrayList<>();
+        for (OpenSession session : open.values()) {
+            boolean consumes = session.consumers().all().stream()
+                    .filter(consumer -> consumer.feed().subscription() == subscription)
+                    .anyMatch(consumer -> !consumer.isClosed() || !consumer.hasNothingToSettle());
+            if (consumes) found.add(session);
+        }
+        return found;
     }
 }

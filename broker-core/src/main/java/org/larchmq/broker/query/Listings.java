@@ -1,5 +1,6 @@
 package org.larchmq.broker.query;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SubscriptionView;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.SubscriptionTerms;
@@ -97,6 +99,25 @@ public final class Listings {
 
     public DestinationView destination(boolean isTopic, String name) {
         return view(find(state, isTopic, name));
+    }
+
+    /** Lists the destinations with retention, the largest first. */
+    public CompletableFuture<Page<Views.RetentionView>> retentions(Filter filter, String after, int limit) {
+        Ranking<Retention> ranking = new Ranking<>(after, limit);
+        return slices.each(state.retentions().iterator(), each -> {
+                    Destination of = each.destination();
+                    if (filter.accepts(of.isTopic(), of.name())) ranking.offer(each.bytes(), of.name(), of.id(), each);
+                })
+                .thenCompose(done -> describe(ranking, Listings::view));
+    }
+
+    private static Views.RetentionView view(Retention retention) {
+        return new Views.RetentionView(
+                address(retention.destination()),
+                retention.messages(),
+                retention.bytes(),
+                Instant.ofEpochMilli(retention.sinceMillis()),
+                retention.isTruncated());
     }
 
     public boolean isTemporary(boolean isTopic, String name) {

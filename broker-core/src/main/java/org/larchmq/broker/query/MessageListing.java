@@ -13,11 +13,14 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
@@ -45,7 +48,12 @@ public final class MessageListing {
      *                    beginning is found by bisection, which may miss messages that stand before older ones
      * @param bodyBytes   how much of each body to copy
      */
-    public record Search(String queue, MessageFilter filter, long sinceMillis, int bodyBytes) {
+    public record Search(MessageSource source, MessageFilter filter, long sinceMillis, int bodyBytes) {
+        /** Searches the pending messages of a queue. */
+        public Search(String queue, MessageFilter filter, long sinceMillis, int bodyBytes) {
+            this(MessageSource.queue(queue), filter, sinceMillis, bodyBytes);
+        }
+
         private boolean isInTime(MessageRef message) {
             return sinceMillis <= 0 || Stretch.sinceMillis(message.buffer(), message.at()) >= sinceMillis;
         }
@@ -70,17 +78,17 @@ public final class MessageListing {
     public Page<StoredView> page(Search search, String from, int limit) {
         List<StoredView> found = new ArrayList<>();
         Matcher beforeLast = BEFORE_LAST.matcher(from);
+        Subscription source = MessageSources.resolve(shard.state(), search.source);
         SelectedMessages messages = new SelectedMessages(
-                shard.state(),
+                source,
                 dispatcher,
-                search.queue,
                 beforeLast.matches() ? FIRST : from,
                 search.filter,
                 (place, deliveries, message, trail) -> {
                     if (search.isInTime(message)) found.add(copy(place, deliveries, message, trail, search.bodyBytes));
                 });
-        Destination queue = Listings.find(shard.state(), false, search.queue);
-        List<Stretch> stretches = Stretch.of(queue.onlySubscription());
+        Destination queue = source.destination();
+        List<Stretch> stretches = Stretch.of(source);
         if (beforeLast.matches()) skipAllBut(Long.parseLong(beforeLast.group(1)), stretches, messages);
         // dead letters stand in the order in which they were given up, not in which they were sent
         if (search.sinceMillis > 0 && !policy.isDeadLetterQueue(queue))
@@ -120,6 +128,11 @@ public final class MessageListing {
         }
     }
 
+    /** Counts the messages of a source, without a filter. */
+    public long count(MessageSource source) {
+        return MessageSources.resolve(shard.state(), source).unsettled();
+    }
+
     /** Returns the next messages of a durable subscription, or none when it is gone; see {@link #page}. */
     public Page<StoredView> ofSubscription(String client, String name, String from, int limit, int bodyBytes) {
         Subscription subscription = shard.state().findSubscription(true, client, name);
@@ -129,7 +142,7 @@ public final class MessageListing {
                 subscription,
                 dispatcher,
                 from,
-                new MessageFilter(subscription.terms().selector(), "", "", ""),
+                MessageFilter.ALL,
                 (place, deliveries, message, trail) -> found.add(copy(place, deliveries, message, trail, bodyBytes)));
         boolean more = messages.next(limit, SLICE_BYTES);
         shard.cycle().schedule();
@@ -177,13 +190,17 @@ public final class MessageListing {
     private StoredView copy(WaitingMessage place, int deliveries, MessageRef message, Trail trail, int mostBodyBytes) {
         boolean free =
                 dispatcher.isAvailable(place.subscription(), place.priority(), place.queueOffset(), place.inMemory());
+        Lane lane = place.subscription().destination().lane(place.priority());
         return new StoredView(
                 Browser.Position.of(place),
                 deliveries,
                 !free,
                 beginning(message, mostBodyBytes),
                 bodyBytes(message),
-                Optional.ofNullable(trail));
+                Optional.ofNullable(trail),
+                dispatcher.shownTimeMillis(),
+                place.subscription().isRetention() && !lane.isPending(place.queueOffset()),
+                !place.inMemory() && lane.isRetained(place.queueOffset()));
     }
 
     /**
@@ -191,7 +208,7 @@ public final class MessageListing {
      *
      * @return empty when the message has left the queue, or has no such part
      */
-    public Optional<byte[]> bodyPart(String queue, String place, int part) {
+    public Optional<byte[]> bodyPart(MessageSource source, String place, int part) {
         List<byte[]> found = new ArrayList<>(1);
         SelectedMessages.Visitor reader = (where, deliveries, message, trail) -> {
             ByteBuffer buffer = message.buffer();
@@ -206,7 +223,9 @@ public final class MessageListing {
             body.get(body.position(), bytes);
             found.add(bytes);
         };
-        new SelectedMessages(shard.state(), dispatcher, queue, place, MessageFilter.ALL, reader).next(1, 1);
+        new SelectedMessages(
+                        MessageSources.resolve(shard.state(), source), dispatcher, place, MessageFilter.ALL, reader)
+                .next(1, 1);
         return found.stream().findFirst();
     }
 }

@@ -8,7 +8,6 @@ import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.SessionOutput;
-import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -42,20 +41,16 @@ public final class SelectedMessages implements SessionOutput {
 
     /**
      * @param from where to begin, as {@link Browser.Position} has it
-     * @throws ProtocolException INVALID_DESTINATION or INVALID_SELECTOR
+     * @throws ProtocolException INVALID_SELECTOR
      */
     public SelectedMessages(
-            ShardState state, Dispatcher dispatcher, String queue, String from, MessageFilter filter, Visitor visitor) {
-        this(Listings.find(state, false, queue).onlySubscription(), dispatcher, from, filter, visitor);
-    }
-
-    /** Goes through the messages of a subscription, which may be one of a topic. */
-    SelectedMessages(Subscription of, Dispatcher dispatcher, String from, MessageFilter filter, Visitor visitor) {
+            Subscription of, Dispatcher dispatcher, String from, MessageFilter filter, Visitor visitor) {
         this.filter = filter;
         this.visitor = visitor;
         Selector selector = parse(dispatcher, filter.selector());
         this.browser = new Browser(0, this, selector, of, dispatcher);
         browser.beginAt(Browser.Position.parse(from));
+        browser.limitTo(filter.time());
     }
 
     /** Null for none. */

@@ -25,7 +25,8 @@ record Stretch(Lane lane, Cursor cursor, boolean inMemory) {
         for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
             Lane lane = subscription.destination().lane(priority);
             if (lane == null) continue;
-            if (lane.inMemory().endOffset() > 0) all.add(new Stretch(lane, subscription.inMemory(priority), true));
+            if (lane.inMemory().endOffset() > 0 && !subscription.isRetention())
+                all.add(new Stretch(lane, subscription.inMemory(priority), true));
             // looking must not add a cursor to the durable state
             Cursor logged = subscription.loggedIfAny(priority);
             all.add(new Stretch(lane, logged == null ? new Cursor(0) : logged, false));

@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.state.Retention;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
@@ -34,6 +36,14 @@ final class RetainedReader {
         ByteBuffer payload = read(retention, priority, queueOffset);
         if (payload == null) return retention.blockOf(priority, queueOffset).latestMillis();
         return StoredPayload.timeMillis(payload, payload.position());
+    }
+
+    boolean hasId(Retention retention, int priority, long queueOffset, MessageId id) {
+        ByteBuffer payload = read(retention, priority, queueOffset);
+        if (payload == null) return false;
+        int at = StoredPayload.messageAt(payload, payload.position());
+        return MessageLayout.sequence(payload, at) == id.sequence()
+                && MessageLayout.producerId(payload, at) == id.producerId();
     }
 
     private @Nullable ByteBuffer read(Retention retention, int priority, long queueOffset) {

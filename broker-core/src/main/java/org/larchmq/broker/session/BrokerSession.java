@@ -185,6 +185,9 @@ public interface BrokerSession {
     /** Cancels delayed messages, or gives one another delivery time. */
     void reschedule(int requestId, ScheduleRequest request);
 
+    /** Delivers retained messages again; needs the permission {@code manage}. */
+    void seek(int requestId, SeekRequest request);
+
     /** The client can be written to again. */
     void writable();
 

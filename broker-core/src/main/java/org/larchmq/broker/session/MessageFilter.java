@@ -9,8 +9,9 @@ import java.util.Objects;
  * @param origin   queue or topic that a message was taken out of, such as {@code queue://orders}
  * @param about    text in the reason or the cause of a dead letter
  * @param cause    the whole cause of a dead letter, or its whole reason if it has no cause
+ * @param time     when a message was first stored, or its delivery time if that is later
  */
-public record MessageFilter(String selector, String origin, String about, String cause) {
+public record MessageFilter(String selector, String origin, String about, String cause, TimeRange time) {
     public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
@@ -18,6 +19,11 @@ public record MessageFilter(String selector, String origin, String about, String
         Objects.requireNonNull(origin, "origin");
         Objects.requireNonNull(about, "about");
         Objects.requireNonNull(cause, "cause");
+    }
+
+    /** A filter for messages of any time. */
+    public MessageFilter(String selector, String origin, String about, String cause) {
+        this(selector, origin, about, cause, TimeRange.ALL);
     }
 
     /** Whether it asks for what only a message's trail says. */

@@ -104,6 +104,14 @@ public interface Views {
             String holder,
             boolean waitingLimitReached) {}
 
+    /**
+     * What a destination retains.
+     *
+     * @param since the earliest instant that a seek accepts
+     * @param truncated whether a broker-wide bound or a filling disk has cut it shorter than its settings
+     */
+    record RetentionView(String destination, long messages, long sizeBytes, Instant since, boolean truncated) {}
+
     record SettingView(String name, String value, String origin) {}
 
     /**
@@ -111,9 +119,25 @@ public interface Views {
      *
      * @param place   names this message in its queue
      * @param encoded the message up to its body, and the first bytes of the body
+     * @param timeMillis when it was first stored, or its delivery time if that is later; 0 if unknown
+     * @param consumed whether only retention keeps it
      */
     record StoredView(
-            String place, int deliveries, boolean held, ByteBuffer encoded, int bodyBytes, Optional<Trail> trail) {}
+            String place,
+            int deliveries,
+            boolean held,
+            ByteBuffer encoded,
+            int bodyBytes,
+            Optional<Trail> trail,
+            long timeMillis,
+            boolean consumed,
+            boolean retained) {
+        /** A pending message whose time is not known. */
+        public StoredView(
+                String place, int deliveries, boolean held, ByteBuffer encoded, int bodyBytes, Optional<Trail> trail) {
+            this(place, deliveries, held, encoded, bodyBytes, trail, 0, false, false);
+        }
+    }
 
     /** The destination that has most of something; empty with 0 when none has any. */
     record Peak(String destination, long value) {

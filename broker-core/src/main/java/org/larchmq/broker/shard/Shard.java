@@ -34,6 +34,7 @@ import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
 import org.larchmq.broker.retention.RetentionManager;
 import org.larchmq.broker.retention.RetentionQuota;
+import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.schedule.ExpirySweep;
 import org.larchmq.broker.schedule.RedeliveryTimer;
@@ -144,7 +145,7 @@ public final class Shard {
                 store.logSettings().maxEntryBytes());
         Sessions sessions = new Sessions();
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
-        Rooms rooms = rooms(topology(destinations), admission);
+        Rooms rooms = rooms(topology(destinations), admission, sessions);
         rooms.settings().onChange(backlogs::settingsChanged);
         rooms.settings().onChangeOf(retention::settingChanged);
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
@@ -175,7 +176,7 @@ public final class Shard {
         return new Topology(settings, state, destinations, removal, subscriptions, dispatcher);
     }
 
-    private Rooms rooms(Topology topology, Admission admission) {
+    private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
@@ -191,7 +192,8 @@ public final class Shard {
                 new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed)),
                 new Halves(core, settings.transactional(), admission, delayed, redeliveryRules),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
-                new Scheduling(core, delayed, guard));
+                new Scheduling(core, delayed, guard),
+                new SeekHandler(core, dispatcher, destinationPolicy, backlogs, guard, owed, sessions::consuming));
     }
 
     /** Goes on with what recovery found. First of all. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -114,7 +115,7 @@ class MessageListingTest {
         assertThat(page("4L0", 0, 1).items().get(0).bodyBytes()).isEqualTo(body.length);
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         for (int part = 0; part < 100; part++)
-            listing.bodyPart("orders", "4L0", part).ifPresent(read::writeBytes);
+            listing.bodyPart(MessageSource.queue("orders"), "4L0", part).ifPresent(read::writeBytes);
         assertThat(read.toByteArray()).isEqualTo(body);
     }
 

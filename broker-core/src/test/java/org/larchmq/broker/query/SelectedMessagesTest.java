@@ -8,7 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -46,9 +48,8 @@ class SelectedMessagesTest {
 
     private SelectedMessages select(String queue, String from, MessageFilter filter, List<Long> into) {
         return new SelectedMessages(
-                broker.shard.state(),
+                MessageSources.resolve(broker.shard.state(), MessageSource.queue(queue)),
                 broker.dispatcher(),
-                queue,
                 from,
                 filter,
                 (place, deliveries, message, trail) -> into.add(message.sequence()));

@@ -75,6 +75,7 @@ abstract class RetainedOrders extends OrdersQueue {
     }
 
     final void crashAndLoseCatalog() {
+        broker.advance(400); // a checkpoint, so that there is a catalog to lose
         disk = disk.afterPowerLoss();
         List<String> catalog = disk.paths().stream()
                 .filter(path -> path.startsWith(DataDirectory.CATALOG + "/"))

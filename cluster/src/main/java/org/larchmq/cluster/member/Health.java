@@ -113,6 +113,16 @@ final class Health {
 
     // ---- what follows
 
+    /** The least free disk space that another connected voter has reported; {@link Long#MAX_VALUE} if none has. */
+    long leastFreeBytes(VoterSet voters) {
+        return voters.ids().stream()
+                .map(this::of)
+                .filter(vitals -> vitals != null && vitals.freeBytes() >= 0)
+                .mapToLong(Vitals::freeBytes)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** What a broker has said last; null for nothing yet. */
     Vitals of(ReplicaId other) {
         Seen seen = others.get(other);

@@ -198,6 +198,9 @@ public final class Member implements Exchange, Life.Listener {
         reports.settings(self, life.replicas().settingsText());
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
+        life.shard()
+                .shard()
+                .replicaFreeBytes(health.leastFreeBytes(life.quorum().voters()));
         voting.update(life, self);
         boolean wantsToGo = isUnwilling || life.damage().hasFailedRead();
         new Succession(life, self, links, health).better(wantsToGo).ifPresent(this::handOver);

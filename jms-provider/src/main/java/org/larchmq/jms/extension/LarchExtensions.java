@@ -5,7 +5,9 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.List;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
@@ -120,6 +122,30 @@ public final class LarchExtensions {
     /** Cancels, moves and lists messages whose delivery time has not come. */
     public Schedule schedule() {
         return new Schedule(command -> with(access -> access.administer(command)));
+    }
+
+    /** Prepares a replay of the retained messages of a queue. */
+    public Seek seek(Queue queue) {
+        return new Seek(this, "queue", Unchecked.get(queue::getQueueName), "", "");
+    }
+
+    /** Prepares a replay of a topic's retained messages to a durable subscription with this connection's client id, if any. */
+    public Seek seek(Topic topic, String subscription) {
+        return new Seek(this, "topic", Unchecked.get(topic::getTopicName), subscription, "");
+    }
+
+    /**
+     * Like {@link #seek(Topic, String)}, for the subscription of another client.
+     *
+     * @param clientId null for a shared subscription without a client id
+     */
+    public Seek seek(Topic topic, String subscription, String clientId) {
+        return new Seek(
+                this,
+                "topic",
+                Unchecked.get(topic::getTopicName),
+                subscription,
+                clientId == null ? "=" : "=" + clientId);
     }
 
     /** Work with a session of LarchMQ. */

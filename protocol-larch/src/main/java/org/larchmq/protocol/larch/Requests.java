@@ -2,7 +2,9 @@ package org.larchmq.protocol.larch;
 
 import java.nio.ByteBuffer;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -75,6 +77,10 @@ final class Requests {
         int requestId = in.getInt();
         String text = in.getShortString();
         in.end();
+        if (text.startsWith(SeekRequest.COMMAND)) {
+            seek(session.broker(), requestId, text);
+            return;
+        }
         ScheduleRequest request;
         try {
             request = ScheduleRequest.ofCommand(text);
@@ -83,5 +89,16 @@ final class Requests {
             return;
         }
         session.broker().reschedule(requestId, request);
+    }
+
+    private static void seek(BrokerSession session, int requestId, String command) {
+        SeekRequest request;
+        try {
+            request = SeekRequest.ofCommand(command, session.client().clientId());
+        } catch (ProtocolException e) {
+            session.client().output().answered(requestId, new Answer.Refused(e.code(), e.getMessage()));
+            return;
+        }
+        session.seek(requestId, request);
     }
 }

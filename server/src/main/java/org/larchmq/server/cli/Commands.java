@@ -22,6 +22,7 @@ final class Commands {
             "history",
             "destination",
             "message",
+            "seek",
             "queue",
             "topic",
             "dead",

@@ -83,7 +83,8 @@ final class OperationCommand implements Callable<Integer> {
                         .map(usual -> " Default: " + usual + ".")
                         .orElse("");
         ArgSpec argument;
-        if (parameter.isRequired() || isCheck()) {
+        boolean isNamed = operation.name().equals("seek") && parameter.name().equals("to");
+        if (parameter.isRequired() && !isNamed || isCheck()) {
             argument = PositionalParamSpec.builder()
                     .index(Integer.toString(spec.positionalParameters().size()))
                     .required(parameter.isRequired())
@@ -95,6 +96,7 @@ final class OperationCommand implements Callable<Integer> {
         } else {
             var option = OptionSpec.builder(
                             "--" + parameter.name().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
+                    .required(parameter.isRequired())
                     .paramLabel(label)
                     .description(description);
             if (!choices.isEmpty()) option.completionCandidates(choices);

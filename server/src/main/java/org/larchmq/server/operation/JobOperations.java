@@ -2,6 +2,11 @@ package org.larchmq.server.operation;
 
 import static org.larchmq.server.operation.Operation.*;
 import static org.larchmq.server.operation.Parameter.QUEUE;
+import static org.larchmq.server.operation.ReplayOperations.CLIENT;
+import static org.larchmq.server.operation.ReplayOperations.RETAINED;
+import static org.larchmq.server.operation.ReplayOperations.SOURCE;
+import static org.larchmq.server.operation.ReplayOperations.SUBSCRIPTION;
+import static org.larchmq.server.operation.ReplayOperations.source;
 
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +17,7 @@ import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.bulk.MessageChanges.Change;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.message.Trail;
@@ -40,6 +46,8 @@ final class JobOperations {
         MessageOperations.ORIGIN,
         MessageOperations.ABOUT.notBlank(),
         MessageOperations.CAUSE.notBlank(),
+        MessageOperations.FROM,
+        MessageOperations.BEFORE,
         PLACE,
         MessageOperations.ID
     };
@@ -51,24 +59,30 @@ final class JobOperations {
 
     static List<Operation> all() {
         return List.of(
-                destroying("destination purge", "Delete all messages that wait in a queue; held and delayed ones stay.")
-                        .on(QUEUE, Permission.MANAGE)
+                destroying(
+                                "destination purge",
+                                "Delete all pending messages of a queue or subscription; held and delayed ones stay.")
+                        .on(SOURCE, Permission.MANAGE)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(DELETE_RATE)
                         .does(call -> change(call, Change.DELETE)),
-                destroying("message delete", "Delete the messages of a queue that match.")
-                        .on(QUEUE, Permission.CONSUME)
+                destroying("message delete", "Delete the messages of a queue or subscription that match.")
+                        .on(SOURCE, Permission.CONSUME)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(FILTERS)
                         .with(DELETE_RATE)
                         .does(call -> change(call, Change.DELETE)),
                 destroying("message move", "Move messages to another queue.")
-                        .on(QUEUE, Permission.CONSUME)
+                        .on(SOURCE, Permission.CONSUME)
                         .on(TARGET, Permission.SEND)
+                        .with(SUBSCRIPTION, CLIENT)
                         .with(FILTERS)
                         .with(RATE)
                         .does(call -> change(call, Change.MOVE)),
                 destroying("message copy", "Copy messages to another queue, with their JMSMessageID.")
-                        .on(QUEUE, Permission.BROWSE)
+                        .on(SOURCE, Permission.BROWSE)
                         .on(TARGET, Permission.SEND)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(FILTERS)
                         .with(RATE)
                         .does(call -> change(call, Change.COPY)),
@@ -97,17 +111,20 @@ final class JobOperations {
     }
 
     private static Outcome change(Call call, Change change) {
-        Address queue = call.get(QUEUE);
+        MessageSource source =
+                change == Change.REDRIVE ? MessageSource.queue(call.get(QUEUE).queue()) : source(call);
         boolean hasTarget = change == Change.MOVE || change == Change.COPY;
         var request = new MessageChanges.Request(
                 change,
-                queue.queue(),
+                source,
                 MessageOperations.filter(call),
                 hasTarget ? call.get(TARGET).queue() : "");
         // one shard for all steps: places in memory mean nothing to the next one
         Administrator shard = call.services().node().administrator();
-        Jobs.Steps steps =
-                (from, most) -> Node.await(shard.submit(same -> same.changes().messages(request, from, most)));
+        Jobs.Steps steps = (from, most) -> {
+            if (change != Change.COPY && !source.isQueueBacklog()) requireManage(call);
+            return Node.await(shard.submit(same -> same.changes().messages(request, from, most)));
+        };
         boolean isOne = call.get(PLACE).isPresent();
         if (!isOne && call.get(MessageOperations.ID).isPresent()) {
             throw AdminError.BAD_REQUEST.because(
@@ -116,17 +133,23 @@ final class JobOperations {
         String start = call.get(PLACE).orElse(MessageListing.FIRST);
         String bounded = steps.next(start, 0).next();
         if (isOne) MessageOperations.find(call); // only now, since the steps are bound to the queue from here on
-        long atMost = isOne ? 1 : call.destination(queue).unsettled();
-        String where = " from " + queue + (hasTarget ? " to " + call.get(TARGET) : "");
+        long atMost = isOne ? 1 : call.read(same -> same.messages().count(source));
+        String where = " from " + source + (hasTarget ? " to " + call.get(TARGET) : "");
         if (call.isDryRun()) return dryRun(call, request, start, atMost, where);
-        if (bounded.isEmpty()) return Outcome.of("There are no messages in " + queue);
+        if (bounded.isEmpty()) return Outcome.of("There are no messages in " + source);
         int rate = call.get(change == Change.DELETE ? DELETE_RATE : RATE);
         return call.start(new Jobs.Plan(Json.word(change) + where, atMost, rate, bounded, steps));
     }
 
+    /** A consumer can empty a queue anyway, but not another client's subscription or the retained history. */
+    private static void requireManage(Call call) {
+        if (call.hasRole(ConsoleRole.OPERATOR) || call.may(Permission.MANAGE, call.get(SOURCE))) return;
+        throw Gateway.refusal(call, ConsoleRole.OPERATOR, List.of("the permission 'manage' on " + call.get(SOURCE)));
+    }
+
     private static Outcome dryRun(Call call, MessageChanges.Request request, String start, long atMost, String where) {
         boolean isRedrive = request.change() == Change.REDRIVE;
-        Scan.Source<StoredView> chosen = MessageOperations.stored(call, request.queue())
+        Scan.Source<StoredView> chosen = MessageOperations.stored(call, request.source())
                 .filter(message -> !isRedrive
                         || message.trail().filter(Trail::isDeadLetter).isPresent());
         Scan.Count count = request.filter().equals(MessageFilter.ALL) && !isRedrive
@@ -138,6 +161,7 @@ final class JobOperations {
                         .items()
                 : List.of();
         boolean someMayStay = request.change() != Change.COPY
+                && !request.source().retained()
                 && call.destination(call.get(QUEUE)).consumers() > 0;
         return new Outcome(
                 "Would " + Json.word(request.change()) + " " + count + where

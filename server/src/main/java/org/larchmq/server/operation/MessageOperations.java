@@ -2,7 +2,11 @@ package org.larchmq.server.operation;
 
 import static org.larchmq.server.operation.Operation.*;
 import static org.larchmq.server.operation.Parameter.DESTINATION;
-import static org.larchmq.server.operation.Parameter.QUEUE;
+import static org.larchmq.server.operation.ReplayOperations.CLIENT;
+import static org.larchmq.server.operation.ReplayOperations.RETAINED;
+import static org.larchmq.server.operation.ReplayOperations.SOURCE;
+import static org.larchmq.server.operation.ReplayOperations.SUBSCRIPTION;
+import static org.larchmq.server.operation.ReplayOperations.source;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +18,8 @@ import java.util.Optional;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.TimeRange;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
@@ -47,6 +53,12 @@ public final class MessageOperations {
     static final Parameter<Optional<String>> ID = Parameter.text(
                     "id", "With a place, the JMSMessageID that must be there. Another message is refused.")
             .optional();
+    static final Parameter<Optional<Long>> FROM = Parameter.time(
+                    "from", "Only messages that the broker stored, or that became due, at this time or later.")
+            .optional();
+    static final Parameter<Optional<Long>> BEFORE = Parameter.time(
+                    "before", "Only messages that the broker stored, or that became due, before this time.")
+            .optional();
     private static final Parameter<Boolean> LAST =
             Parameter.flag("last", "Show the last page of the messages that match.");
     private static final Parameter<Optional<Long>> SINCE =
@@ -74,17 +86,20 @@ public final class MessageOperations {
         return List.of(
                 revealing(
                                 "message browse",
-                                "List the messages of a queue in the order of delivery, without taking them.")
-                        .on(QUEUE, Permission.BROWSE)
-                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, LAST, SINCE)
+                                "List the messages of a queue or subscription in the order of delivery, without taking them.")
+                        .on(SOURCE, Permission.BROWSE)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
+                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
-                        .on(QUEUE, Permission.BROWSE)
+                        .on(SOURCE, Permission.BROWSE)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID)
                         .answers(MessageDetails.class, MessageOperations::show),
                 revealing("message body", "Download the body of a message.")
-                        .on(QUEUE, Permission.BROWSE)
+                        .on(SOURCE, Permission.BROWSE)
+                        .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID, PART)
                         .answers(BodyPart.class, MessageOperations::body),
                 changing("message send", "Send a persistent text message.")
@@ -103,12 +118,14 @@ public final class MessageOperations {
     }
 
     static MessageFilter filter(Call call) {
-        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT), call.get(CAUSE));
+        var time = new TimeRange(
+                call.get(FROM).orElse(Long.MIN_VALUE), call.get(BEFORE).orElse(Long.MAX_VALUE));
+        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT), call.get(CAUSE), time);
     }
 
-    static Scan.Source<StoredView> stored(Call call, String queue) {
-        var search =
-                new MessageListing.Search(queue, filter(call), call.get(SINCE).orElse(0L), MessageReader.PREVIEW_BYTES);
+    static Scan.Source<StoredView> stored(Call call, MessageSource source) {
+        var search = new MessageListing.Search(
+                source, filter(call), call.get(SINCE).orElse(0L), MessageReader.PREVIEW_BYTES);
         return (from, most) -> call.read(shard -> shard.messages().page(search, from, most));
     }
 
@@ -118,10 +135,10 @@ public final class MessageOperations {
     }
 
     private static Page<MessageView> browse(Call call) {
-        Scan.Source<MessageView> source = decoded(stored(call, call.get(QUEUE).queue()));
+        Scan.Source<MessageView> source = decoded(stored(call, source(call)));
         if (!call.after().isEmpty()) return Scan.page(source, call.after(), call.limit());
         if (!call.get(LAST)) return Scan.page(source, MessageListing.FIRST, call.limit());
-        long unsettled = call.destination(call.get(QUEUE)).unsettled();
+        long unsettled = call.read(shard -> shard.messages().count(source(call)));
         return new Page<>(LastPage.find(new Scan(), source, unsettled, call.limit()), "", Optional.empty());
     }
 
@@ -132,24 +149,21 @@ public final class MessageOperations {
         if (meant.isEmpty()) return found;
         if (meant.get().equals(new MessageReader(found).view().id())) return found;
         throw AdminError.CONFLICT.because(
-                "another message is at " + call.get(PLACE) + " in " + call.get(QUEUE),
+                "another message is at " + call.get(PLACE) + " in " + source(call),
                 "browse the queue again; it may have been deleted and created again");
     }
 
     private static StoredView atPlace(Call call) {
-        return stored(call, call.get(QUEUE).queue()).slice(call.get(PLACE), 1).items().stream()
+        return stored(call, source(call)).slice(call.get(PLACE), 1).items().stream()
                 .findFirst()
                 .orElseThrow(() -> AdminError.NOT_FOUND.because(
-                        "there is no message at " + call.get(PLACE) + " in " + call.get(QUEUE),
+                        "there is no message at " + call.get(PLACE) + " in " + source(call),
                         "browse the queue again; the message may have been consumed"));
     }
 
     private static byte[] part(Call call) {
         return call.read(shard -> shard.messages()
-                        .bodyPart(
-                                call.get(QUEUE).queue(),
-                                call.get(PLACE),
-                                call.get(PART).intValue()))
+                        .bodyPart(source(call), call.get(PLACE), call.get(PART).intValue()))
                 .orElseThrow(() -> AdminError.NOT_FOUND.because(
                         "the message at " + call.get(PLACE) + " is gone, or has no part " + call.get(PART),
                         "browse the queue again"));
@@ -182,7 +196,7 @@ public final class MessageOperations {
             DestinationView queue = call.destination(new Address(false, name));
             all += queue.unsettled();
             scan.visit(
-                    stored(call, name),
+                    stored(call, MessageSource.queue(name)),
                     MessageListing.FIRST,
                     MOST_GROUPED,
                     message -> message.trail().filter(Trail::isDeadLetter).ifPresent(trail -> {

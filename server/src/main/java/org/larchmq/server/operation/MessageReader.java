@@ -52,7 +52,10 @@ final class MessageReader {
                 TYPES.get(type),
                 stored.bodyBytes(),
                 preview(),
-                stored.trail().map(MessageReader::view));
+                stored.trail().map(MessageReader::view),
+                time(stored.timeMillis()),
+                stored.consumed(),
+                stored.retained());
     }
 
     private static TrailView view(Trail trail) {

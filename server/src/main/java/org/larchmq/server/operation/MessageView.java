@@ -11,6 +11,9 @@ import java.util.Optional;
  * @param held    whether a consumer has it now
  * @param preview the beginning of its body
  * @param trail   how it came here, when it was not sent here
+ * @param time    when the broker first stored it, or its delivery time if that is later
+ * @param consumed whether only retention keeps it
+ * @param retained whether retention keeps it
  */
 public record MessageView(
         String place,
@@ -22,7 +25,10 @@ public record MessageView(
         String type,
         int bodyBytes,
         String preview,
-        Optional<TrailView> trail) {
+        Optional<TrailView> trail,
+        Optional<Instant> time,
+        boolean consumed,
+        boolean retained) {
     /** See {@link Trail}. The reason is empty for a message that was only moved, copied or brought back. */
     public record TrailView(
             String origin,

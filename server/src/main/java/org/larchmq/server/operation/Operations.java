@@ -8,6 +8,7 @@ public final class Operations {
     private static final List<Operation> ALL = Stream.of(
                     BrokerOperations.all(),
                     DestinationOperations.all(),
+                    ReplayOperations.all(),
                     MessageOperations.all(),
                     JobOperations.all(),
                     ClientOperations.all(),

@@ -20,7 +20,7 @@ final class AuditRate {
 
     /** What messaging clients and viewers do, as opposed to changes. {@link RepeatedCalls} bounds looks. */
     private static final Set<String> ROUTINE =
-            Set.of(AuditEvent.LOGIN, "console", "create", "delete", "unsubscribe", "cancel");
+            Set.of(AuditEvent.LOGIN, "console", "create", "delete", "unsubscribe", "cancel", "rewind");
 
     private final Map<List<String>, Integer> bySource = new HashMap<>();
     private long window;

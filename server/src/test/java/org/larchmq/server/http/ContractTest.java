@@ -181,6 +181,9 @@ class ContractTest {
         assertThat(first("destination/settings")).containsEntry("origin", "queue://orders.>");
         ok("destination/unset", "destination", "orders.>");
         ok("destination/show", "destination", "topic://prices");
+        ok("destination/set", "destination", "archive", "setting", "retention.time", "value", "1h");
+        assertThat(first("destination/retention")).containsEntry("destination", "queue://archive");
+        ok("seek", "destination", "archive", "to", "beginning");
         ok("destination/delete", "destination", "archive");
     }
 

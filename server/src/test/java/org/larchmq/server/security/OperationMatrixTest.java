@@ -34,9 +34,9 @@ class OperationMatrixTest {
             none     |              | whoami
             viewer   |              | overview, status, check, history, settings, console, destination list, destination settings
             viewer   |              | job list, job show, subscription list, consumer list, connection list, connection show
-            viewer   |              | schedule list, transactions list
+            viewer   |              | schedule list, transactions list, destination retention
             viewer   | manage       | destination show
-            operator | manage       | destination pause, destination resume, destination purge
+            operator | manage       | destination pause, destination resume, destination purge, seek
             operator | create       | destination create
             operator | delete       | destination delete
             operator | browse       | message browse, message show, message body
@@ -64,6 +64,8 @@ class OperationMatrixTest {
             "send",
             "permissions",
             "send",
+            "to",
+            "beginning",
             "target",
             "y");
 
@@ -138,6 +140,7 @@ class OperationMatrixTest {
     private boolean byCommand(Operation operation, Map<String, String> arguments, String user) {
         String line = operation.name() + " " + String.join(" ", arguments.values()) + " --context " + user;
         if (operation.effect() == Operation.Effect.DESTROYS) line += " --yes";
+        if (operation.name().equals("seek")) line = line.replace(" beginning", " --to beginning");
         if (operation.name().equals("user set")) line += " --limit connections=1";
         AdministeredBroker.Ran ran = AdministeredBroker.run(line.split(" +"));
         String what = line + ": " + ran;

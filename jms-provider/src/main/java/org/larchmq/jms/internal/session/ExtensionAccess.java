@@ -5,12 +5,17 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.SendOptions;
+import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.send.BatchMessage;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Frames;
 
 /**
  * What the vendor extensions use of a session. Pools, caches and adapters hide the session behind handles, but pass
@@ -74,12 +79,26 @@ public final class ExtensionAccess {
         session.checkOpen();
         return session.connection()
                 .link()
-                .callOrThrow(session.connection().options().requestTimeoutMillis(), (id, out) -> {
-                    int mark = FrameType.ADMIN.begin(out);
-                    out.putInt(id).putShortString(command);
-                    FrameType.end(out, mark);
-                })
+                .callOrThrow(session.connection().options().requestTimeoutMillis(), adminFrame(command))
                 .name();
+    }
+
+    /** Like {@link #administer}, but never repeated after a failover: consumers would get the replay twice. */
+    public String seek(String command) throws JMSException {
+        session.checkOpen();
+        Transport transport = session.connection().link().usable();
+        transport.require(5, "seek");
+        Frames.Reply reply = transport.call(session.connection().options().requestTimeoutMillis(), adminFrame(command));
+        if (reply.code() != ErrorCode.OK) throw JmsErrors.refused(reply.code(), reply.text());
+        return reply.name();
+    }
+
+    private static BiConsumer<Integer, ByteWriter> adminFrame(String command) {
+        return (id, out) -> {
+            int mark = FrameType.ADMIN.begin(out);
+            out.putInt(id).putShortString(command);
+            FrameType.end(out, mark);
+        };
     }
 
     public Batch newBatch() {

@@ -1,0 +1,100 @@
+package org.larchmq.broker.retention;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+
+/** Turns a seek position into a queueOffset per priority, in steps between which messages may arrive and be trimmed. */
+@NullMarked
+final class SeekSearch {
+    private static final int NONE = -1;
+
+    private final Retention retention;
+    private final SeekRequest.Position position;
+    private final long[] queueOffsets = new long[Destination.PRIORITIES];
+    private int priority;
+    private long fromMillis = Long.MIN_VALUE;
+
+    /** The priority in which the message with the wanted id was found. */
+    private int messagePriority = NONE;
+
+    SeekSearch(Retention retention, SeekRequest.Position position) {
+        this.retention = retention;
+        this.position = position;
+        if (position instanceof SeekRequest.AtTime time) fromMillis = time.millis();
+    }
+
+    /** Valid after {@link #advance} has returned true. */
+    List<Long> queueOffsets() {
+        return Arrays.stream(queueOffsets).boxed().toList();
+    }
+
+    /**
+     * Searches on, and returns whether all offsets are known.
+     *
+     * @throws ProtocolException ILLEGAL_STATE if the position is outside the retained range
+     */
+    boolean advance(RetainedReader reader, long nowMillis) {
+        if (position instanceof SeekRequest.AtMessage message) {
+            if (messagePriority == NONE && !findMessage(reader, message.id())) return false;
+            if (messagePriority == NONE || !retention.retains(messagePriority, queueOffsets[messagePriority])) {
+                throw outOfRange("message " + message.id(), nowMillis);
+            }
+        } else if (position instanceof SeekRequest.AtTime
+                && (fromMillis < retention.sinceMillis() || fromMillis > nowMillis)) {
+            throw outOfRange(Instant.ofEpochMilli(fromMillis).toString(), nowMillis);
+        }
+        for (; priority < Destination.PRIORITIES; priority++) {
+            if (priority != messagePriority && !findTime(reader)) return false;
+        }
+        return true;
+    }
+
+    /** Returns whether the scan has ended, with or without a match. */
+    private boolean findMessage(RetainedReader reader, MessageId id) {
+        while (priority < Destination.PRIORITIES && !reader.isSpent()) {
+            long offset = retention.next(priority, queueOffsets[priority]);
+            if (offset == retention.endOffset(priority)) {
+                queueOffsets[priority++] = 0;
+            } else if (reader.hasId(retention, priority, offset, id)) {
+                queueOffsets[priority] = offset;
+                fromMillis = reader.timeMillis(retention, priority, offset);
+                messagePriority = priority;
+                priority = 0;
+                return true;
+            } else {
+                queueOffsets[priority] = offset + 1;
+            }
+        }
+        return priority == Destination.PRIORITIES;
+    }
+
+    /** Returns whether the offset of the current priority is known. */
+    private boolean findTime(RetainedReader reader) {
+        while (!reader.isSpent()) {
+            long offset = retention.nextInRange(priority, queueOffsets[priority], fromMillis, Long.MAX_VALUE);
+            queueOffsets[priority] = offset;
+            if (offset == retention.endOffset(priority)
+                    || reader.timeMillis(retention, priority, offset) >= fromMillis) {
+                return true;
+            }
+            queueOffsets[priority]++;
+        }
+        return false;
+    }
+
+    private ProtocolException outOfRange(String what, long nowMillis) {
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                what + " is outside the retained range of " + retention.destination() + ", which is "
+                        + Instant.ofEpochMilli(retention.sinceMillis()) + " to " + Instant.ofEpochMilli(nowMillis)
+                        + "; seek to a position in that range, or to the beginning");
+    }
+}

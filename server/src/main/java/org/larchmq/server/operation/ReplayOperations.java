@@ -1,0 +1,106 @@
+package org.larchmq.server.operation;
+
+import static org.larchmq.server.operation.Operation.destroying;
+import static org.larchmq.server.operation.Operation.reading;
+import static org.larchmq.server.operation.Parameter.DESTINATION;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.retention.SeekHandler;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.session.Views;
+import org.larchmq.broker.session.Views.Page;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Words;
+
+/** Operations on retention, and the parameters that point other operations at a subscription or at retained messages. */
+@NullMarked
+final class ReplayOperations {
+    /** Has the name of {@link Parameter#QUEUE}, which released callers use. */
+    static final Parameter<Address> SOURCE = Parameter.address("queue", "The name of a queue, or topic://NAME.");
+
+    static final Parameter<String> SUBSCRIPTION = Parameter.text(
+                    "subscription", "The name of a durable subscription of the topic.")
+            .or("");
+    static final Parameter<Optional<String>> CLIENT = Parameter.text(
+                    "client", "The client id of the subscription, if several have its name.")
+            .optional();
+    static final Parameter<Boolean> RETAINED =
+            Parameter.flag("retained", "Use the retained messages, consumed or not, instead of the pending ones.");
+
+    private static final Parameter<SeekRequest.Position> TO = Parameter.text(
+                    "to", "Where to start: beginning, a time such as 2030-01-31T08:00:00Z, or a JMSMessageID.", 100)
+            .map(ReplayOperations::position);
+    private static final Parameter<Boolean> DISCONNECT = Parameter.flag(
+            "disconnect", "Close the connections of its consumers; without this, consumers prevent the seek.");
+    private static final Parameter<Optional<Address>> ONLY = Parameter.address(
+                    "destination", "Only this queue, or topic://NAME.")
+            .optional();
+
+    private ReplayOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                reading("destination retention", "List how much each destination retains, and how far back.")
+                        .with(ONLY)
+                        .paged()
+                        .lists(Views.RetentionView.class, ReplayOperations::retentions),
+                destroying("seek", "Deliver retained messages again to a queue or durable subscription.")
+                        .on(DESTINATION, Permission.MANAGE)
+                        .with(TO, SUBSCRIPTION, CLIENT, DISCONNECT)
+                        .does(ReplayOperations::seek));
+    }
+
+    /** The messages that a call with {@link #SOURCE} names. */
+    static MessageSource source(Call call) {
+        return source(call, call.get(SOURCE));
+    }
+
+    private static MessageSource source(Call call, Address address) {
+        return new MessageSource(
+                address.isTopic(), address.name(), call.get(SUBSCRIPTION), call.get(CLIENT), call.get(RETAINED));
+    }
+
+    private static SeekRequest.Position position(String text) {
+        if (text.equalsIgnoreCase("beginning")) return new SeekRequest.Beginning();
+        try {
+            if (text.startsWith("ID:")) return new SeekRequest.AtMessage(MessageId.parse(text));
+            return new SeekRequest.AtTime(Parameter.time("to", "").in(Map.of("to", text)));
+        } catch (IllegalArgumentException | AdminException e) {
+            throw AdminError.BAD_REQUEST.because(
+                    "'" + text + "' is not a position to seek to",
+                    "give 'beginning', a time such as 2030-01-31T08:00:00Z, or a JMSMessageID such as ID:1f3a9c-42");
+        }
+    }
+
+    private static Page<Views.RetentionView> retentions(Call call) {
+        Optional<Address> only = call.get(ONLY);
+        Listings.Filter filter = (isTopic, name) -> only.isEmpty() || only.get().equals(new Address(isTopic, name));
+        return call.list(listings -> listings.retentions(filter, call.after(), call.limit()));
+    }
+
+    private static Outcome seek(Call call) {
+        var request = new SeekRequest(
+                source(call, call.get(DESTINATION)), call.get(TO), call.isDryRun(), call.get(DISCONNECT));
+        SeekHandler.Result result = call.services().node().ask(shard -> shard.seek(request));
+        StringJoiner summary = new StringJoiner("; ");
+        summary.add(request.source() + " by " + Words.count(result.messages(), "message"));
+        String connections = Words.count(result.connections(), "connection");
+        if (result.connections() > 0 && request.disconnect()) {
+            summary.add((request.dryRun() ? "would close " : "closed ") + connections);
+        } else if (result.connections() > 0) {
+            summary.add("first stop its consumers (" + connections + "), or use the option 'disconnect'");
+        }
+        result.warnings().forEach(summary::add);
+        return call.outcome("rewind", "Rewound", summary.toString(), result.messages());
+    }
+}
