@@ -45,9 +45,9 @@ class SamplesTest {
     }
 
     @Test
-    void theFirstProgramOfTheReadmeIsTheOneThatCompiles() throws IOException {
+    void theFirstProgramOfTheManualIsTheOneThatCompiles() throws IOException {
         String source = Files.readString(Path.of("src/main/java/org/larchmq/samples/first/FirstProgram.java"));
-        String readme = Files.readString(Path.of("../README.md"));
-        assertThat(readme).contains("```java\n" + source.substring(source.indexOf("import ")) + "```");
+        String page = Files.readString(Path.of("../docs/getting-started.md"));
+        assertThat(page).contains("```java\n" + source.substring(source.indexOf("import ")) + "```");
     }
 }

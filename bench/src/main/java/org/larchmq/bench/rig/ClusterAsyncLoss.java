@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Checks what docs/operate/cluster.md promises when all brokers lose power with {@code store.flush=async}. */
+/** Checks what docs/concepts/replication.md promises when all brokers lose power with {@code store.flush=async}. */
 @Command(
         name = "cluster-async-loss",
         description = "Three brokers with store.flush=async lose power at once: each reports it, two of them serve"

@@ -9,7 +9,7 @@ import org.larchmq.store.io.Clock;
  * Otherwise beside it, so that the next batch fills and consumers are served meanwhile. Shard thread only.
  *
  * <p>Measured on 2 cores with a flush of 150 to 200 µs: on the loop 7 to 18 % more blocking sends, with one producer and
- * with eight (docs/internals/decisions/0006).
+ * with eight (docs/internals/decisions/storage.md).
  */
 public final class AdaptiveFlusher implements Flusher {
     private static final long SMALL_BATCH_BYTES = 64 * 1024;

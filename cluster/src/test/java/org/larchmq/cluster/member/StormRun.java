@@ -28,7 +28,7 @@ final class StormRun {
 
     private static final int LIVENESS_MILLIS = 10_000, IN_STEP_MILLIS = 30_000;
     private static final long PROBING_PRODUCER = 999;
-    /** Order is not promised when a leader meets a damaged message and cannot hand over; see "Disks" in docs/operate/cluster.md. */
+    /** Order is not promised when a leader meets a damaged message and cannot hand over; see docs/concepts/replication.md. */
     private static final Set<String> ABOUT_ORDER = Set.of("J7", "J14");
 
     /** Gives all seeds one kind, to try it for long: {@code -Dsimulation.kind=ASYNC_MAJORITY}. */

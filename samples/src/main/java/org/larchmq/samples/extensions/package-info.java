@@ -1,5 +1,5 @@
 /**
- * A program for each vendor extension, whose lines are in docs/develop/extensions.md. Unlike the other samples they import {@code
+ * A program for each vendor extension, whose lines are in docs/develop. Unlike the other samples they import {@code
  * org.larchmq.jms} and {@code org.larchmq.jms.extension}. Start reading at {@link
  * org.larchmq.samples.extensions.TaggedOrders}.
  */

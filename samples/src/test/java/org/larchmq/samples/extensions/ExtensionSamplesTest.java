@@ -92,8 +92,12 @@ class ExtensionSamplesTest {
             for (Path file : files.toList()) samples.append(Files.readString(file));
         }
         String sources = samples.toString().replaceAll("(?m)^ +", "");
-        assertThat(JAVA.matcher(Files.readString(Path.of("../docs/develop/extensions.md")))
-                        .results())
+        StringBuilder pages = new StringBuilder();
+        for (String page :
+                new String[] {"tags", "ordering", "batches", "scheduling", "redelivery", "transactional-messages"}) {
+            pages.append(Files.readString(Path.of("../docs/develop", page + ".md")));
+        }
+        assertThat(JAVA.matcher(pages).results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(sources).contains(block.group(1).replaceAll("(?m)^ +", "")));
     }

@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.resolver.FailsafeScalarResolver;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.JsonSchema;
 
-/** Reads and writes the text of the users file; docs/operate/authorization.md shows it. */
+/** Reads and writes the text of the users file; docs/operate/authentication.md shows it. */
 final class RulesYaml {
     /** How a password hash of earlier releases begins. */
     static final String OLD_HASH = "pbkdf2-sha256$";
