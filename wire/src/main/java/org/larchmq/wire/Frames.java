@@ -245,6 +245,8 @@ public final class Frames {
         public static final int LENT = 32;
         /** Each message is to come with {@link DeliverFrame#DETAILS}. */
         public static final int DETAILS = 64;
+        /** Since version 5: the topic's name is a pattern. Each delivery has a trail that names the actual topic. */
+        public static final int WILDCARDS = 128;
         /** Value of the reply: the topic has redelivery rules, which do not apply to an {@link #UNTRACKED} consumer. */
         public static final long TRACKING_ADVISED = 1;
 

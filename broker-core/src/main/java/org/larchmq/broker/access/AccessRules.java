@@ -9,8 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Wildcards;
 
 /**
  * All users and roles of a broker. Only what a rule grants is allowed. Immutable: a change returns new rules, or throws an
@@ -95,7 +97,16 @@ public final class AccessRules {
         return highest;
     }
 
-    /** Whether a caller may do something to a destination; {@link #decide} also says why. */
+    /** Like {@link #allows}, for a name whose wildcard characters are literal. */
+    public boolean allowsLiteral(Caller caller, Permission permission, DestinationKind kind, String name) {
+        return caller.user().equals(Caller.OWNER)
+                || match(caller, permission, granted -> granted.matches(kind, name, caller.user())) != null;
+    }
+
+    /**
+     * Whether a caller may do something to a destination; {@link #decide} also says why. Reading or managing a topic pattern
+     * takes one grant that covers all topics it can match.
+     */
     public boolean allows(Caller caller, Permission permission, DestinationKind kind, String name) {
         return caller.user().equals(Caller.OWNER) || match(caller, permission, kind, name) != null;
     }
@@ -108,6 +119,7 @@ public final class AccessRules {
         if (match != null) return new Ruling(true, "role '" + match.role.name() + "' grants " + match.grant);
         String target =
                 kind.isTemporary() ? "temporary destinations" : (kind.isTopic() ? "topic '" : "queue '") + name + "'";
+        if (isPattern(permission, kind, name)) target += " (one grant must cover the whole pattern)";
         // a client chooses the name, so it must not get into a command that somebody may paste into a shell
         String pattern = kind.isTemporary() ? "'" + NamePattern.TEMPORARY + "'" : "PATTERN";
         return new Ruling(
@@ -138,9 +150,25 @@ public final class AccessRules {
     private record Match(Role role, Grant grant) {}
 
     private Match match(Caller caller, Permission permission, DestinationKind kind, String name) {
+        if (!isPattern(permission, kind, name))
+            return match(caller, permission, granted -> granted.matches(kind, name, caller.user()));
+        return match(
+                caller,
+                permission,
+                granted -> Wildcards.isCoveredBy(name, topic -> granted.matches(kind, topic, caller.user())));
+    }
+
+    private static boolean isPattern(Permission permission, DestinationKind kind, String name) {
+        return kind == DestinationKind.TOPIC
+                && permission != Permission.SEND
+                && permission != Permission.CREATE
+                && Wildcards.isPattern(name);
+    }
+
+    private Match match(Caller caller, Permission permission, Predicate<NamePattern> applies) {
         for (Role role : rolesOf(caller)) {
             for (Grant grant : role.grants()) {
-                if (grant.permissions().contains(permission) && grant.pattern().matches(kind, name, caller.user())) {
+                if (grant.permissions().contains(permission) && applies.test(grant.pattern())) {
                     return new Match(role, grant);
                 }
             }

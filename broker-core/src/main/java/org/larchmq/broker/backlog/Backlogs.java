@@ -2,9 +2,12 @@ package org.larchmq.broker.backlog;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.policy.DestinationPolicy;
@@ -86,6 +89,15 @@ public final class Backlogs {
         if (!hasLimits || !policy.isSet(DestinationSettings.WHEN_FULL)) return;
         for (Destination destination : shard.state().destinations()) if (destination.isTopic()) due.add(destination);
         start();
+    }
+
+    /** Returns the limited backlogs that a destination's messages add to: its own, and those of matching patterns. */
+    public List<Backlog> filledBy(Destination destination) {
+        if (!hasLimits()) return List.of();
+        return Stream.concat(Stream.of(destination), shard.state().patterns().matching(destination).stream())
+                .map(this::of)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Returns the backlog of a destination, valid until the settings change; null when it has no limits. */

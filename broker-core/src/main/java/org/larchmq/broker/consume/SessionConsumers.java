@@ -25,8 +25,10 @@ import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.SessionDestinations;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Wildcards;
 
 /**
  * The consumers and browsers of one session. A closed consumer stays until what it holds is settled. Which message a
@@ -82,7 +84,9 @@ public final class SessionConsumers {
             int id = request.consumerId();
             checkNew(id);
             Selector selector = selectorTexts.parse(request.source().selector(), room.dispatcher.selectors());
-            Destination destination = consumable(Permission.CONSUME, request.source());
+            Destination destination = isWildcard(request)
+                    ? destinations.resolvePattern(request.source().name())
+                    : consumable(Permission.CONSUME, request.source());
             ConsumerRequest.Terms terms = request.terms();
             Subscription named = destination.isTopic() ? checkMayEnd(terms.durable(), terms.name()) : null;
             consumers.put(id, attached(request, selector, subscription(request, destination, named)));
@@ -155,6 +159,20 @@ public final class SessionConsumers {
         return existing;
     }
 
+    /** An existing subscription keeps its reading of the name, because a changed topic would delete its backlog. */
+    private boolean isWildcard(ConsumerRequest request) {
+        ConsumerRequest.Source source = request.source();
+        if (source.kind() != DestinationKind.TOPIC || !Wildcards.isPattern(source.name())) return false;
+        Subscription existing = room.shard
+                .state()
+                .findSubscription(
+                        request.terms().durable(),
+                        client.clientId(),
+                        request.terms().name());
+        boolean isResumed = existing != null && existing.destination().name().equals(source.name());
+        return isResumed ? existing.destination().isPattern() : source.allowsWildcards();
+    }
+
     private Destination consumable(Permission use, ConsumerRequest.Source source) {
         Destination destination = destinations.resolve(use, source.kind(), source.name());
         if (destination.kind().isTemporary() && !destinations.owns(destination)) {
@@ -170,6 +188,7 @@ public final class SessionConsumers {
         if (isDurable && named == null) destinations.guard().checkRoom(UserLimit.DESTINATIONS);
         Subscription opened = room.topology.subscriptions().open(client, destination, request);
         if (isDurable && opened != named) destinations.guard().created(opened);
+        if (isDurable && destination.isPattern()) room.topology.destinations().patternBecameDurable(destination);
         return opened;
     }
 

@@ -2,8 +2,11 @@ package org.larchmq.broker.deadletter;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.journal.Detour;
+import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -97,7 +100,7 @@ public final class Forwarder {
         Destination origin = message.destination();
         Trail trail = new Trail(
                 origin.kind(),
-                origin.name(),
+                origin.isPattern() ? trailOf(message, stored).originName() : origin.name(),
                 message.subscription().terms().name(),
                 damage == null ? why.reason() : damage,
                 why.cause(),
@@ -121,8 +124,17 @@ public final class Forwarder {
      *
      * @param known  what its entry says; null for nothing
      * @param sentTo id of the destination that it was sent to
+     * @param topic the topic's name as recorded for wildcard subscriptions, whose trail names it; null for none
      */
-    public Trail trailOf(Trail known, int sentTo, Destination holder) {
+    public Trail trailOf(Trail known, int sentTo, String topic, Destination holder) {
+        if (known == null && holder.isPattern()) {
+            // a message that was staged before the pattern existed has no recorded name
+            String name = topic != null
+                    ? topic
+                    : Objects.requireNonNullElse(state.destination(sentTo), holder)
+                            .name();
+            return Trail.ofMoved(DestinationKind.TOPIC, name);
+        }
         if (known != null || sentTo == holder.id()) return known;
         Destination from = state.destination(sentTo);
         if (from == null) return new Trail(DestinationKind.QUEUE, "(deleted)", "", UNDECIDED, "", 0, 0, "", 0);
@@ -131,7 +143,8 @@ public final class Forwarder {
 
     private Trail trailOf(WaitingMessage message, StoredPayload stored) {
         Trail known = stored.detour() == null ? null : stored.detour().trail();
-        return trailOf(known, stored.destinationId(), message.destination());
+        String topic = stored.fanOut() == null ? null : stored.fanOut().topic();
+        return trailOf(known, stored.destinationId(), topic, message.destination());
     }
 
     /** Whether a message is in its queue as a dead letter. A corrupt message counts as one: it cannot be forwarded. */
@@ -268,8 +281,12 @@ public final class Forwarder {
                         whole.trail().bare());
         int holder = target.holder.id();
         long queueOffset = state.nextQueueOffset(holder, stored.message().priority());
+        // only an undecided half message goes to all subscriptions of a topic
+        FanOut fanOut = target.onlyFor == 0
+                ? state.patterns().fanOut(target.holder, stored.message().priority())
+                : null;
         journal.appendAccepted(new MessageForwarded(
-                stored.destinationId(), holder, target.onlyFor, queueOffset, detour, stored.message()));
+                stored.destinationId(), holder, target.onlyFor, queueOffset, detour, fanOut, stored.message()));
     }
 
     /** An unclean stop has taken a volatile message out of the log: nobody else may come to its place. */
@@ -287,8 +304,20 @@ public final class Forwarder {
             if (inMemory == null) return null;
             MessageRef content =
                     new MessageRef(inMemory.bytes(), 0, inMemory.bytes().limit());
+            FanOut origin = inMemory.topic() == null
+                    ? null
+                    : new FanOut(inMemory.topic().name(), List.of());
             return new StoredPayload(
-                    message.destination().id(), false, 0, 0, null, null, null, StoredPayload.NOT_MOVED, content);
+                    message.destination().id(),
+                    false,
+                    0,
+                    0,
+                    null,
+                    origin,
+                    null,
+                    null,
+                    StoredPayload.NOT_MOVED,
+                    content);
         }
         message.lane().logged().read(message.queueOffset(), row);
         boolean isLost = message.queueOffset() < message.lane().volatileLostBelow();

@@ -120,7 +120,7 @@ public final class BranchHoldings {
     public void commit(long transactionId) {
         dispatcher
                 .journal()
-                .append(new TransactionCommitted(
+                .appendAccepted(new TransactionCommitted(
                         transactionId, dispatcher.state().placesOf(transactionId), logged));
         dispatcher.branchKeys().settled(logged);
         settleSoft();

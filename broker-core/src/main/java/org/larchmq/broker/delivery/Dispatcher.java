@@ -418,7 +418,9 @@ public final class Dispatcher implements DeliveryTurn {
 
     /** How the loaded message came to where it is; null when it was sent there. */
     Trail trailOf(Subscription subscription) {
-        return forwarder.trailOf(message.trail(), message.destinationId(), subscription.destination());
+        Destination holder = subscription.destination();
+        String topic = holder.isPattern() ? message.topic() : null;
+        return forwarder.trailOf(message.trail(), message.destinationId(), topic, holder);
     }
 
     /** The {@link DeliveryProperties} of the loaded message. */

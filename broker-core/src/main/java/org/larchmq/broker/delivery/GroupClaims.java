@@ -39,7 +39,7 @@ public final class GroupClaims {
         HeldMessages held = consumer.held();
         long last = held.nextSequence() - 1;
         if (!consumer.isClosed()) last = Math.min(last, consumer.lastHanded());
-        for (long sequence = held.firstSequence(); sequence <= last; sequence++) {
+        for (long sequence = held.firstSequence(); sequence <= last; sequence = held.after(sequence)) {
             if (!held.isHeld(sequence)) continue;
             visitor.accept(Place.of(held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence)));
         }

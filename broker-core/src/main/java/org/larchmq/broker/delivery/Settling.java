@@ -75,7 +75,7 @@ public final class Settling {
     public void commit(long transactionId) {
         dispatcher
                 .journal()
-                .append(new TransactionCommitted(
+                .appendAccepted(new TransactionCommitted(
                         transactionId, dispatcher.state().placesOf(transactionId), logged));
         letGo();
     }

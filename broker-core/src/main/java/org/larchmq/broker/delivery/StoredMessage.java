@@ -32,6 +32,7 @@ final class StoredMessage {
     private int size;
     private int destinationId;
     private int holderId;
+    private String topicInMemory;
     private String publisher;
     private int payloadAt;
     private int keyHashOfRow;
@@ -84,12 +85,15 @@ final class StoredMessage {
             size = buffer.limit();
             destinationId = lane.destination().id();
             publisher = message.publisher();
+            topicInMemory = message.topic() == null ? null : message.topic().name();
             payloadAt = -1;
         } else {
             buffer = log.read(row.physicalOffset(), row.sizeBytes());
             payloadAt = buffer.position();
-            holderId = lane.destination().id();
             destinationId = StoredPayload.destinationId(buffer, payloadAt);
+            holderId = lane.destination().isPattern()
+                    ? destinationId
+                    : lane.destination().id();
             at = StoredPayload.messageAt(buffer, payloadAt);
             size = buffer.limit() - at;
         }
@@ -156,6 +160,11 @@ final class StoredMessage {
     /** The destination it was sent to. */
     int destinationId() {
         return destinationId;
+    }
+
+    /** The name of its topic, as recorded for wildcard subscriptions; otherwise null. */
+    String topic() {
+        return payloadAt < 0 ? topicInMemory : StoredPayload.topic(buffer, payloadAt);
     }
 
     /** How it came to where it is; null when it was sent there. */

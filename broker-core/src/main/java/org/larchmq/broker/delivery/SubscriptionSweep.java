@@ -44,7 +44,8 @@ public final class SubscriptionSweep {
     /** Returns null if the subscription takes every message. Those scheduled before it was created are not for it. */
     static @Nullable SubscriptionSweep ifNeeded(Subscription subscription, HandOver handOver, Dispatcher dispatcher) {
         Destination topic = subscription.destination();
-        boolean isNeeded = topic.isTopic() && (handOver.filter() != null || topic.delayedMessages() > 0);
+        int delayed = topic.isPattern() ? dispatcher.state().schedule().size() : topic.delayedMessages();
+        boolean isNeeded = topic.isTopic() && (handOver.filter() != null || delayed > 0);
         return isNeeded ? new SubscriptionSweep(subscription, handOver, dispatcher) : null;
     }
 

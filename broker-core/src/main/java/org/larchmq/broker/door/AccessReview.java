@@ -75,8 +75,7 @@ public final class AccessReview {
     private static boolean holdsForbidden(OpenSession session, Consumer consumer) {
         if (!consumer.isClosed() || consumer.isEmptyHanded()) return false;
         Destination from = consumer.feed().subscription().destination();
-        return !from.kind().isTemporary()
-                && !session.destinations().guard().allows(Permission.CONSUME, from.kind(), from.name());
+        return !from.kind().isTemporary() && !session.destinations().guard().allows(Permission.CONSUME, from);
     }
 
     /** Taking back only the messages would let a late commit succeed without them, so the connection has to end. */

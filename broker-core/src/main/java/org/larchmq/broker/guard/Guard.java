@@ -3,7 +3,6 @@ package org.larchmq.broker.guard;
 import java.util.HashMap;
 import java.util.Map;
 import org.larchmq.broker.access.Access;
-import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.NamePattern;
@@ -85,13 +84,18 @@ public final class Guard {
 
     /** @throws ProtocolException AUTHORIZATION when the client lacks a permission; the refusal is recorded */
     public void require(Client client, Permission permission, DestinationKind kind, String name) {
-        AccessRules rules = access.rules();
-        if (rules.allows(client.caller(), permission, kind, name)) return;
-        String why = rules.decide(client.caller(), permission, kind, name).reason();
+        if (!access.rules().allowsLiteral(client.caller(), permission, kind, name))
+            throw denied(client, permission, kind, name);
+    }
+
+    /** Audits a missing permission, and returns the exception for it. */
+    ProtocolException denied(Client client, Permission permission, DestinationKind kind, String name) {
+        String why =
+                access.rules().decide(client.caller(), permission, kind, name).reason();
         access.audit()
                 .record(AuditEvent.refused(
                         client.caller(), permission.toString(), target(kind, name), "no permission"));
-        throw new ProtocolException(ErrorCode.AUTHORIZATION, why);
+        return new ProtocolException(ErrorCode.AUTHORIZATION, why);
     }
 
     /** @throws ProtocolException AUTHORIZATION unless the client has a permission on {@code #}; the refusal is recorded */

@@ -13,6 +13,7 @@ import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
@@ -69,7 +70,17 @@ public final class SessionGuard {
     // ---- permissions
 
     public boolean allows(Permission permission, DestinationKind kind, String name) {
-        return access.rules().allows(client.caller(), permission, kind, name);
+        return access.rules().allowsLiteral(client.caller(), permission, kind, name);
+    }
+
+    public boolean allows(Permission permission, Destination destination) {
+        return destination.isPattern()
+                ? covers(permission, destination.name())
+                : allows(permission, destination.kind(), destination.name());
+    }
+
+    private boolean covers(Permission permission, String pattern) {
+        return access.rules().allows(client.caller(), permission, DestinationKind.TOPIC, pattern);
     }
 
     public boolean allowsAnything() {
@@ -78,12 +89,17 @@ public final class SessionGuard {
 
     /** @throws ProtocolException AUTHORIZATION when the user lacks the permission */
     public void require(Permission permission, DestinationKind kind, String name) {
-        try {
-            room.require(client, permission, kind, name);
-        } catch (ProtocolException e) {
-            if (++refusals % REFUSALS_PER_PAUSE == 0) pause(MAX_PAUSE_MILLIS);
-            throw e;
-        }
+        if (!allows(permission, kind, name)) throw denied(permission, kind, name);
+    }
+
+    /** @throws ProtocolException AUTHORIZATION unless one grant covers every topic that a pattern can match */
+    public void requirePattern(Permission permission, String pattern) {
+        if (!covers(permission, pattern)) throw denied(permission, DestinationKind.TOPIC, pattern);
+    }
+
+    private ProtocolException denied(Permission permission, DestinationKind kind, String name) {
+        if (++refusals % REFUSALS_PER_PAUSE == 0) pause(MAX_PAUSE_MILLIS);
+        return room.denied(client, permission, kind, name);
     }
 
     /** Records that the session has used a permission. */
@@ -238,15 +254,17 @@ public final class SessionGuard {
         });
     }
 
-    /** Checks the messages to one destination. Without limits that costs three comparisons each. */
+    /** Checks the messages to one destination. Without limits that costs four comparisons each. */
     public final class SendPermit {
         private final Destination destination;
         private final boolean isOwn;
         private final RunTimeSettings settings = shard.state().settings();
+        private final PatternIndex patterns = shard.state().patterns();
         private AccessRules rulesSeen;
         private long settingsSeen;
         private boolean isAllowed;
-        private Backlog backlog; // null without limits
+        private long patternsSeen;
+        private List<Backlog> backlogs = List.of(); // of the destination and its matching patterns, if they have limits
         private long mostSessions; // 0 without a limit
         private boolean isFree;
 
@@ -261,7 +279,8 @@ public final class SessionGuard {
 
         /** Counts a message against the limits. Returns why it is refused; null when it is taken. */
         public Answer.Refused admit(MessageRef message) {
-            if (rulesSeen != access.rules() || settingsSeen != settings.changes()) renew();
+            if (rulesSeen != access.rules() || settingsSeen != settings.changes() || patternsSeen != patterns.version())
+                renew();
             return isFree ? null : check(message);
         }
 
@@ -269,9 +288,10 @@ public final class SessionGuard {
             rulesSeen = access.rules();
             settingsSeen = settings.changes();
             isAllowed = isOwn || allows(Permission.SEND, destination.kind(), destination.name());
-            backlog = room.backlogs.of(destination);
+            patternsSeen = patterns.version();
+            backlogs = room.backlogs.filledBy(destination);
             mostSessions = account.limit(UserLimit.SESSIONS);
-            isFree = isAllowed && backlog == null && !account.hasRate() && mostSessions == 0;
+            isFree = isAllowed && backlogs.isEmpty() && !account.hasRate() && mostSessions == 0;
         }
 
         private Answer.Refused check(MessageRef message) {
@@ -285,9 +305,14 @@ public final class SessionGuard {
             Answer.Refused tooFast =
                     message.isLarge() ? null : whyTooFast(); // a large one was asked about when it began
             if (tooFast != null) return tooFast;
-            int pauseMillis = backlog == null ? 0 : backlog.admit(message, client.publisher());
-            if (pauseMillis == Backlog.FULL)
-                return overLimit(Guard.target(destination.kind(), destination.name()), backlog.whyFull());
+            int pauseMillis = 0;
+            for (int i = 0; i < backlogs.size(); i++) {
+                Backlog backlog = backlogs.get(i);
+                int wanted = backlog.admit(message, client.publisher());
+                if (wanted == Backlog.FULL)
+                    return overLimit(Guard.target(destination.kind(), destination.name()), backlog.whyFull());
+                pauseMillis = Math.max(pauseMillis, wanted);
+            }
             charge(1, message.size());
             pause(Math.min(pauseMillis, MAX_PAUSE_MILLIS));
             return null;

@@ -35,7 +35,7 @@ final class Deciding {
                 : halves.placesOf(half, id -> outcome == HalfOutcome.COMMITTED ? id : deadLetterQueueOf(id));
         Decision decision =
                 new Decision(half.owner(), outcome, by, shard.clock().currentTimeMillis());
-        shard.journal().append(new HalfDecided(half.producerId(), half.sequence(), decision, places));
+        shard.journal().appendAccepted(new HalfDecided(half.producerId(), half.sequence(), decision, places));
         for (HalfPlace place : places) {
             if (place.isInQueue()) continue;
             delayed.start();

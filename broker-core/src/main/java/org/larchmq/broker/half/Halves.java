@@ -9,6 +9,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.RedeliveryRules;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
+import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.DecidedBy;
 import org.larchmq.broker.journal.HalfEntry.Decision;
@@ -250,7 +251,11 @@ public final class Halves {
         request.messages().forEach((number, message) -> {
             boolean isTopic = shard.state().destination(number).isTopic();
             String publisher = isTopic ? client.publisher() : null; // a subscription that asks may come later
-            shard.journal().append(new HalfStored(number, HalfEntry.NEW, publisher, half.at(index[0]++), message));
+            FanOut fanOut =
+                    shard.state().patterns().deferredFanOut(shard.state().destination(number));
+            var stored = new HalfStored(number, HalfEntry.NEW, publisher, half.at(index[0]++), fanOut, message);
+            if (fanOut == null) shard.journal().append(stored);
+            else shard.journal().appendAccepted(stored);
         });
     }
 

@@ -26,7 +26,7 @@ public final class DueMessages {
             int tagHash,
             long producerId,
             long sequence) {
-        /** False for a volatile message that only takes another place at a clean stop; its id is not given. */
+        /** False when a message only takes another place: in a wildcard pattern, or a volatile one at a clean stop. */
         public boolean wasDelayed() {
             return dueMillis != 0;
         }

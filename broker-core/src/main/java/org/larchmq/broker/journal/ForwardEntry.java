@@ -26,8 +26,19 @@ public sealed interface ForwardEntry extends Entry {
      * @param queueOffset   its place there
      */
     record MessageForwarded(
-            int destinationId, int holderId, int onlyFor, long queueOffset, Detour detour, MessageRef message)
+            int destinationId,
+            int holderId,
+            int onlyFor,
+            long queueOffset,
+            Detour detour,
+            FanOut fanOut,
+            MessageRef message)
             implements ForwardEntry {
+        public MessageForwarded(
+                int destinationId, int holderId, int onlyFor, long queueOffset, Detour detour, MessageRef message) {
+            this(destinationId, holderId, onlyFor, queueOffset, detour, null, message);
+        }
+
         @Override
         public EntryKind kind() {
             return MESSAGE_FORWARDED;
@@ -42,6 +53,7 @@ public sealed interface ForwardEntry extends Entry {
                             holder,
                             queueOffset,
                             null,
+                            fanOut,
                             null,
                             detour,
                             StoredPayload.NOT_MOVED,
@@ -57,6 +69,7 @@ public sealed interface ForwardEntry extends Entry {
                     (int) (read.transactionId() >>> Integer.SIZE),
                     read.place(),
                     read.detour(),
+                    read.fanOut(),
                     read.message());
         }
 

@@ -39,8 +39,13 @@ public sealed interface HalfEntry extends Entry {
      * @param formerOffset its physicalOffset until now; {@link #NEW}
      * @param publisher    null when no subscription can ask who published
      */
-    record HalfStored(int destinationId, long formerOffset, String publisher, HalfTerms half, MessageRef message)
+    record HalfStored(
+            int destinationId, long formerOffset, String publisher, HalfTerms half, FanOut fanOut, MessageRef message)
             implements HalfEntry {
+        public HalfStored(int destinationId, long formerOffset, String publisher, HalfTerms half, MessageRef message) {
+            this(destinationId, formerOffset, publisher, half, null, message);
+        }
+
         /**
          * A copy.
          *
@@ -50,7 +55,8 @@ public sealed interface HalfEntry extends Entry {
          */
         public static HalfStored moved(long formerOffset, ByteBuffer stored, HalfTerms half) {
             StoredPayload read = StoredPayload.of(stored);
-            return new HalfStored(read.destinationId(), formerOffset, read.publisher(), half, read.message());
+            return new HalfStored(
+                    read.destinationId(), formerOffset, read.publisher(), half, read.fanOut(), read.message());
         }
 
         @Override
@@ -66,6 +72,7 @@ public sealed interface HalfEntry extends Entry {
                             0,
                             formerOffset,
                             publisher,
+                            fanOut,
                             half,
                             null,
                             StoredPayload.NOT_MOVED,
@@ -91,7 +98,8 @@ public sealed interface HalfEntry extends Entry {
         static HalfStored decode(ByteReader in) {
             StoredPayload read = StoredPayload.decode(in);
             if (read.half() == null) throw ProtocolException.malformed("a half message without its half");
-            return new HalfStored(read.destinationId(), read.place(), read.publisher(), read.half(), read.message());
+            return new HalfStored(
+                    read.destinationId(), read.place(), read.publisher(), read.half(), read.fanOut(), read.message());
         }
     }
 

@@ -25,7 +25,8 @@ public sealed interface MessageEntry extends Entry {
                     + " transaction, -2 when its delivery time had not come, in a transaction or not); with flag 2:"
                     + " publisher name (client id of the sender, or a name of its connection that begins with a zero"
                     + " byte; there when a subscription of the topic leaves out what its own client publishes, and in"
-                    + " transactions); message",
+                    + " transactions); with flag 64 (feature level 2) its fan-out to wildcard patterns: length 2, topic name, "
+                    + FirstOffset.LIST + "; message",
             MessageStored::decode);
     EntryKind LARGE_PART =
             new EntryKind(18, "LARGE_PART", "bytes of the body of a large message, see below", LargePart::decode);
@@ -65,6 +66,7 @@ public sealed interface MessageEntry extends Entry {
         private long queueOffset;
         private boolean isVolatile;
         private String publisher;
+        private FanOut fanOut;
         private MessageRef message;
 
         /**
@@ -88,8 +90,19 @@ public sealed interface MessageEntry extends Entry {
             this.queueOffset = queueOffset;
             this.isVolatile = isVolatile;
             this.publisher = publisher;
+            this.fanOut = null;
             this.message = message;
             return this;
+        }
+
+        /** Adds the fan-out to wildcard patterns, after {@link #set}; null for none. */
+        public MessageStored withFanOut(FanOut patterns) {
+            fanOut = patterns;
+            return this;
+        }
+
+        public FanOut fanOut() {
+            return fanOut;
         }
 
         public int destinationId() {
@@ -128,7 +141,7 @@ public sealed interface MessageEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            StoredPayload.encode(out, destinationId, isVolatile, publisher, transactionId, queueOffset);
+            StoredPayload.encode(out, destinationId, isVolatile, publisher, fanOut, transactionId, queueOffset);
         }
 
         static MessageStored decode(ByteReader in) {
@@ -140,7 +153,8 @@ public sealed interface MessageEntry extends Entry {
                             read.place(),
                             read.isVolatile(),
                             read.publisher(),
-                            read.message());
+                            read.message())
+                    .withFanOut(read.fanOut());
         }
     }
 
@@ -165,8 +179,22 @@ public sealed interface MessageEntry extends Entry {
             HalfTerms half,
             Detour detour,
             long firstOffset,
+            FanOut fanOut,
             MessageRef message)
             implements MessageEntry {
+        public MessageMoved(
+                int destinationId,
+                int holderId,
+                long place,
+                boolean isVolatile,
+                String publisher,
+                HalfTerms half,
+                Detour detour,
+                long firstOffset,
+                MessageRef message) {
+            this(destinationId, holderId, place, isVolatile, publisher, half, detour, firstOffset, null, message);
+        }
+
         /**
          * @param isVolatile whether it is lost by an unclean stop, as its row says: a dead letter that was sent as
          *                   non-persistent is not
@@ -184,6 +212,7 @@ public sealed interface MessageEntry extends Entry {
                     read.half(),
                     read.detour(),
                     isFirstMoveWhileDelayed ? ~place : read.firstOffset(),
+                    read.fanOut(),
                     read.message());
         }
 
@@ -194,7 +223,17 @@ public sealed interface MessageEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            new StoredPayload(destinationId, isVolatile, holderId, place, publisher, half, detour, firstOffset, message)
+            new StoredPayload(
+                            destinationId,
+                            isVolatile,
+                            holderId,
+                            place,
+                            publisher,
+                            fanOut,
+                            half,
+                            detour,
+                            firstOffset,
+                            message)
                     .encode(out);
         }
 
@@ -209,6 +248,7 @@ public sealed interface MessageEntry extends Entry {
                     read.half(),
                     read.detour(),
                     read.firstOffset(),
+                    read.fanOut(),
                     read.message());
         }
     }
@@ -225,8 +265,19 @@ public sealed interface MessageEntry extends Entry {
             long formerOffset,
             boolean isVolatile,
             String publisher,
+            FanOut fanOut,
             MessageRef message)
             implements MessageEntry {
+        public StagedMoved(
+                int destinationId,
+                long transactionId,
+                long formerOffset,
+                boolean isVolatile,
+                String publisher,
+                MessageRef message) {
+            this(destinationId, transactionId, formerOffset, isVolatile, publisher, null, message);
+        }
+
         /** @param stored payload of the entry that has it until now, from position to limit; a copy of the log's bytes */
         public static StagedMoved of(long transactionId, long formerOffset, ByteBuffer stored) {
             StoredPayload read = StoredPayload.of(stored);
@@ -236,6 +287,7 @@ public sealed interface MessageEntry extends Entry {
                     formerOffset,
                     read.isVolatile(),
                     read.publisher(),
+                    read.fanOut(),
                     read.message());
         }
 
@@ -246,7 +298,7 @@ public sealed interface MessageEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
-            StoredPayload.encode(out, destinationId, isVolatile, publisher, transactionId, formerOffset);
+            StoredPayload.encode(out, destinationId, isVolatile, publisher, fanOut, transactionId, formerOffset);
         }
 
         static StagedMoved decode(ByteReader in) {
@@ -257,6 +309,7 @@ public sealed interface MessageEntry extends Entry {
                     read.place(),
                     read.isVolatile(),
                     read.publisher(),
+                    read.fanOut(),
                     read.message());
         }
     }

@@ -15,6 +15,7 @@ import org.larchmq.store.log.EntryTime;
  * @param transactionId in the entry of a message that was moved or forwarded the id of who holds it
  * @param place         queueOffset, or what stands in its place
  * @param publisher     null when the entry does not say
+ * @param fanOut        null when no wildcard pattern matched its topic
  * @param half          what its half is, or was, like; null for a message that was no half message
  * @param detour        null when the message waits where it was sent to
  * @param firstOffset   physicalOffset of the entry that stored a message which was moved while it was delayed; otherwise {@link
@@ -26,6 +27,7 @@ public record StoredPayload(
         long transactionId,
         long place,
         String publisher,
+        FanOut fanOut,
         HalfTerms half,
         Detour detour,
         long firstOffset,
@@ -39,21 +41,30 @@ public record StoredPayload(
     private static final int FLAG_DETOUR = 8;
     private static final int FLAG_OUTLIVES_EXPIRATION = 16;
     private static final int FLAG_FIRST_OFFSET = 32;
+    private static final int FLAG_FAN_OUT = 64;
     private static final int FLAGS_AT = 4;
     /** Bytes before the message, or before its publisher, half, detour and firstOffset. */
     private static final int MESSAGE_AT = 21;
 
     static void encode(
-            ByteWriter out, int destinationId, boolean isVolatile, String publisher, long transactionId, long place) {
+            ByteWriter out,
+            int destinationId,
+            boolean isVolatile,
+            String publisher,
+            FanOut fanOut,
+            long transactionId,
+            long place) {
         int flags = (isVolatile ? FLAG_VOLATILE : 0) | (publisher == null ? 0 : FLAG_PUBLISHER);
+        if (fanOut != null) flags |= FLAG_FAN_OUT;
         out.putInt(destinationId).putByte(flags).putLong(transactionId).putLong(place);
         if (publisher != null) out.putShortString(publisher);
+        if (fanOut != null) fanOut.encode(out);
     }
 
     /** Writes all but the message. */
     void encode(ByteWriter out) {
         int flagsAt = out.size() + FLAGS_AT;
-        encode(out, destinationId, isVolatile, publisher, transactionId, place);
+        encode(out, destinationId, isVolatile, publisher, fanOut, transactionId, place);
         if (half != null) {
             out.patchByte(flagsAt, out.array()[flagsAt] | FLAG_HALF);
             half.encode(out);
@@ -85,6 +96,7 @@ public record StoredPayload(
         long transactionId = in.getLong();
         long place = in.getLong();
         String publisher = (flags & FLAG_PUBLISHER) == 0 ? null : in.getShortString();
+        FanOut fanOut = (flags & FLAG_FAN_OUT) == 0 ? null : FanOut.decode(in);
         HalfTerms half = (flags & FLAG_HALF) == 0 ? null : HalfTerms.decode(in);
         Detour detour = null;
         if ((flags & FLAG_DETOUR) != 0) {
@@ -96,7 +108,7 @@ public record StoredPayload(
         in.skip(message.size());
         boolean isVolatile = (flags & FLAG_VOLATILE) != 0;
         return new StoredPayload(
-                destinationId, isVolatile, transactionId, place, publisher, half, detour, firstOffset, message);
+                destinationId, isVolatile, transactionId, place, publisher, fanOut, half, detour, firstOffset, message);
     }
 
     /** Reads a whole payload, which is between position and limit. */
@@ -113,7 +125,8 @@ public record StoredPayload(
     public static int messageAt(ByteBuffer payload, int at) {
         int messageAt = at + MESSAGE_AT;
         int flags = payload.get(at + FLAGS_AT);
-        if ((flags & (FLAG_PUBLISHER | FLAG_HALF | FLAG_DETOUR | FLAG_FIRST_OFFSET)) == 0) return messageAt;
+        if ((flags & (FLAG_PUBLISHER | FLAG_FAN_OUT | FLAG_HALF | FLAG_DETOUR | FLAG_FIRST_OFFSET)) == 0)
+            return messageAt;
         messageAt = detourAt(payload, at);
         if ((flags & FLAG_DETOUR) != 0) messageAt = behind(payload, messageAt);
         return (flags & FLAG_FIRST_OFFSET) != 0 ? messageAt + Long.BYTES : messageAt;
@@ -149,6 +162,7 @@ public record StoredPayload(
         int flags = payload.get(at + FLAGS_AT);
         int detourAt = at + MESSAGE_AT;
         if ((flags & FLAG_PUBLISHER) != 0) detourAt = behind(payload, detourAt);
+        if ((flags & FLAG_FAN_OUT) != 0) detourAt = behind(payload, detourAt);
         return (flags & FLAG_HALF) != 0 ? behind(payload, detourAt) : detourAt;
     }
 
@@ -163,6 +177,7 @@ public record StoredPayload(
         if ((flags & FLAG_HALF) == 0) return null;
         int halfAt = at + MESSAGE_AT;
         if ((flags & FLAG_PUBLISHER) != 0) halfAt = behind(payload, halfAt);
+        if ((flags & FLAG_FAN_OUT) != 0) halfAt = behind(payload, halfAt);
         return HalfTerms.decode(new ByteReader().reset(payload, halfAt, behind(payload, halfAt)));
     }
 
@@ -182,6 +197,16 @@ public record StoredPayload(
         int flags = payload.get(at + FLAGS_AT);
         if ((flags & FLAG_OUTLIVES_EXPIRATION) != 0) return true;
         return (flags & FLAG_HALF) != 0 && destinationId(payload, at) != holderId;
+    }
+
+    /** The name of the message's topic, null when the entry does not say; {@code at} is where the payload begins. */
+    public static String topic(ByteBuffer payload, int at) {
+        int flags = payload.get(at + FLAGS_AT);
+        if ((flags & FLAG_FAN_OUT) == 0) return null;
+        int fanOutAt = (flags & FLAG_PUBLISHER) == 0 ? at + MESSAGE_AT : behind(payload, at + MESSAGE_AT);
+        return new ByteReader()
+                .reset(payload, fanOutAt + Short.BYTES, behind(payload, fanOutAt))
+                .getShortString();
     }
 
     /** Who published the message, null when the entry does not say; {@code at} is where the payload begins. */

@@ -21,8 +21,16 @@ public sealed interface TopologyEntry extends Entry {
     EntryKind SUBSCRIPTION_DELETED =
             new EntryKind(14, "SUBSCRIPTION_DELETED", "subscriptionId 4", SubscriptionDeleted::decode);
 
-    List<EntryKind> KINDS =
-            List.of(DESTINATION_CREATED, DESTINATION_DELETED, SUBSCRIPTION_CREATED, SUBSCRIPTION_DELETED);
+    EntryKind PATTERN_CREATED = new EntryKind(
+                    96,
+                    "PATTERN_CREATED",
+                    "destinationId 4, name: the internal topic of a wildcard pattern, until DESTINATION_DELETED. Commits,"
+                            + " DELAY_DUE (with deliveryTime 0) and HALF_DECIDED list its offsets after those of the topics",
+                    PatternCreated::decode)
+            .since(FeatureLevel.V2);
+
+    List<EntryKind> KINDS = List.of(
+            DESTINATION_CREATED, DESTINATION_DELETED, SUBSCRIPTION_CREATED, SUBSCRIPTION_DELETED, PATTERN_CREATED);
 
     /** A queue or topic exists from now on. A queue's one subscription has the queue's id. */
     record DestinationCreated(int destinationId, DestinationKind destinationKind, String name)
@@ -39,6 +47,23 @@ public sealed interface TopologyEntry extends Entry {
 
         static DestinationCreated decode(ByteReader in) {
             return new DestinationCreated(in.getInt(), DestinationKind.of(in.getUnsignedByte()), in.getShortString());
+        }
+    }
+
+    /** A pattern gets the messages of all matching topics that become visible from now on. */
+    record PatternCreated(int destinationId, String pattern) implements TopologyEntry {
+        @Override
+        public EntryKind kind() {
+            return PATTERN_CREATED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(destinationId).putShortString(pattern);
+        }
+
+        static PatternCreated decode(ByteReader in) {
+            return new PatternCreated(in.getInt(), in.getShortString());
         }
     }
 

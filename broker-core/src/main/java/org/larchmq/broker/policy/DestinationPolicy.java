@@ -17,6 +17,7 @@ import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RunTimeSettings;
+import org.larchmq.message.Wildcards;
 
 /**
  * Says what is set for a destination. What an administrator sets while the broker runs counts from the next question on.
@@ -150,7 +151,7 @@ public final class DestinationPolicy {
             shared.clear();
             sizeOfNextCleaning = Math.max(FEW, 2 * remembered.size());
         }
-        List<Effective> settings = explain(destination.isTopic(), destination.name());
+        List<Effective> settings = explain(destination.isTopic(), destination.name(), destination.isPattern());
         List<String> texts = settings.stream().map(Effective::text).toList();
         Map<DestinationSetting<?>, Object> values = shared.computeIfAbsent(texts, absent -> read(settings));
         remembered.put(destination, values);
@@ -170,6 +171,10 @@ public final class DestinationPolicy {
 
     /** Every setting of a destination, which need not exist, with its origin; in the order of the documentation. */
     public List<Effective> explain(boolean isTopic, String destination) {
+        return explain(isTopic, destination, isTopic && Wildcards.isPattern(destination));
+    }
+
+    private List<Effective> explain(boolean isTopic, String destination, boolean isPattern) {
         catchUp();
         Map<DestinationSetting<?>, Effective> found = new HashMap<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
@@ -177,8 +182,14 @@ public final class DestinationPolicy {
             if (ofAll != null) found.put(setting, new Effective(setting, ofAll, "all destinations"));
             else found.put(setting, new Effective(setting, setting.defaultText(), "default"));
         }
-        take(configuredRules.of(isTopic, destination), "rule ", found);
-        take(runTimeRules.of(isTopic, destination), "run time ", found);
+        take(
+                isPattern ? configuredRules.covering(destination) : configuredRules.of(isTopic, destination),
+                "rule ",
+                found);
+        take(
+                isPattern ? runTimeRules.covering(destination) : runTimeRules.of(isTopic, destination),
+                "run time ",
+                found);
         List<Effective> inOrder = new ArrayList<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) inOrder.add(found.get(setting));
         return inOrder;

@@ -11,6 +11,7 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationRules.Rule;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.Wildcards;
 
 /** Rules that change one pattern at a time. Only those with wildcards are searched. Shard thread only. */
 final class RuleIndex {
@@ -69,6 +70,14 @@ final class RuleIndex {
         if (exact != null) found.add(exact);
         for (Rule rule : withWildcards.values()) if (rule.pattern().matches(isTopic, destination)) found.add(rule);
         return found;
+    }
+
+    /** The rules that apply to every topic that a pattern can match, the most exact one first. */
+    List<Rule> covering(String pattern) {
+        return withWildcards.values().stream()
+                .filter(rule ->
+                        Wildcards.isCoveredBy(pattern, topic -> rule.pattern().matches(true, topic)))
+                .toList();
     }
 
     boolean sets(DestinationSetting<?> setting) {

@@ -66,6 +66,8 @@ public final class Listings {
     /** @throws ProtocolException INVALID_DESTINATION */
     public static Destination find(ShardState state, boolean isTopic, String name) {
         Destination found = state.find(isTopic, name);
+        Destination pattern = isTopic ? state.patterns().find(name) : null;
+        if (pattern != null && (found == null || found.subscriptions().isEmpty())) return pattern;
         if (found != null) return found;
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION, "there is no " + (isTopic ? "topic" : "queue") + " '" + name + "'");

@@ -23,6 +23,7 @@ import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,8 @@ public final class RetentionManager {
 
     private boolean wantsRetention(Destination destination) {
         if (destination.kind().isTemporary()) return false;
+        if (destination.isPattern() && destination.subscriptions().stream().noneMatch(Subscription::isDurable))
+            return false;
         return isSet(destination, RETENTION_TIME) || isSet(destination, RETENTION_SIZE);
     }
 

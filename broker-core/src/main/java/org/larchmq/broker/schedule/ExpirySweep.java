@@ -240,9 +240,7 @@ public final class ExpirySweep {
         }
         int at = StoredPayload.messageAt(stored, stored.position());
         long expiration = MessageLayout.expirationMillis(stored, at);
-        if (expiration == 0
-                || StoredPayload.outlivesExpiration(
-                        stored, stored.position(), lane.destination().id())) return;
+        if (expiration == 0 || lane.destination().keepsDespiteExpiration(stored, stored.position())) return;
         if (!Expiry.isOver(stored, at, nowMillis)) {
             earliest = Math.min(earliest, expiration);
             return;

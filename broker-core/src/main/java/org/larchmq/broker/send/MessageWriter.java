@@ -1,5 +1,6 @@
 package org.larchmq.broker.send;
 
+import java.util.List;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
@@ -38,8 +39,11 @@ public final class MessageWriter {
     void store(Client client, Destination destination, MessageRef message) {
         int priority = message.priority();
         long queueOffset = state.nextQueueOffset(destination.id(), priority);
-        String publisher = destination.hasNoLocalSubscriptions() ? client.publisher() : null;
-        append(client, stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message));
+        boolean hasNoLocal = destination.hasNoLocalSubscriptions()
+                || state.patterns().anyMatching(destination, Destination::hasNoLocalSubscriptions);
+        String publisher = hasNoLocal ? client.publisher() : null;
+        stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message);
+        append(client, stored.withFanOut(state.patterns().fanOut(destination, priority)));
         reserveDelivery(destination, priority);
     }
 
@@ -53,14 +57,19 @@ public final class MessageWriter {
     /** Stores a message that becomes visible at its delivery time. */
     void storeDelayed(Client client, Destination destination, MessageRef message) {
         String publisher = publisherLater(client, destination);
-        append(
-                client,
-                stored.set(destination.id(), 0, MessageEntry.DELAYED, !message.isPersistent(), publisher, message));
+        stored.set(destination.id(), 0, MessageEntry.DELAYED, !message.isPersistent(), publisher, message);
+        append(client, stored.withFanOut(state.patterns().deferredFanOut(destination)));
     }
 
     private void append(Client client, MessageStored entry) {
         MessageRef message = entry.message();
         if (message.isTracked()) appendFor(client, message.producerId(), entry);
+        else append(entry);
+    }
+
+    /** A fan-out never makes an admitted message too large. */
+    private void append(Entry entry) {
+        if (entry instanceof MessageStored message && message.fanOut() != null) journal.appendAccepted(entry);
         else journal.append(entry);
     }
 
@@ -68,7 +77,7 @@ public final class MessageWriter {
     public void appendFor(Client client, long producerId, Entry entry) {
         var renewals = state.duplicates().renewalsBefore(producerId);
         for (int i = 0; i < renewals.size(); i++) journal.append(renewals.get(i));
-        journal.append(entry);
+        append(entry);
         state.duplicates().loggedBy(producerId, client.user());
     }
 
@@ -76,8 +85,9 @@ public final class MessageWriter {
     public void stage(Client client, long transactionId, int destination, MessageRef message) {
         client.countSent();
         long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
-        String publisher = publisherLater(client, state.destination(destination));
-        journal.append(stored.set(destination, transactionId, place, !message.isPersistent(), publisher, message));
+        Destination target = state.destination(destination);
+        stored.set(destination, transactionId, place, !message.isPersistent(), publisherLater(client, target), message);
+        append(stored.withFanOut(state.patterns().deferredFanOut(target)));
     }
 
     /** A subscription that asks who published may be made before the message becomes visible. */
@@ -88,5 +98,7 @@ public final class MessageWriter {
     /** Reserves the delivery of what was just appended, so that it need not wait for a second batch. */
     public void reserveDelivery(Destination destination, int priority) {
         dispatcher.reserveAppended(destination, priority);
+        List<Destination> patterns = state.patterns().matching(destination);
+        for (int i = 0; i < patterns.size(); i++) dispatcher.reserveAppended(patterns.get(i), priority);
     }
 }

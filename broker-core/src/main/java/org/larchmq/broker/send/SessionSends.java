@@ -79,7 +79,10 @@ public final class SessionSends {
 
     /** The body of a large message is in the log already. */
     private boolean isUnwanted(Destination destination, MessageRef message) {
-        return destination.isTopic() && !message.isLarge() && !destination.mayWant(message, client.publisher());
+        return destination.isTopic()
+                && !message.isLarge()
+                && !destination.mayWant(message, client.publisher())
+                && !state.patterns().anyMatching(destination, pattern -> pattern.mayWant(message, client.publisher()));
     }
 
     private boolean isKeptInMemory(Destination destination, MessageRef message) {

@@ -38,8 +38,17 @@ public record ConsumerRequest(
         UNTRACKED
     }
 
-    /** Where messages come from. @param selector empty for all messages */
-    public record Source(DestinationKind kind, String name, String selector) {
+    /**
+     * Where messages come from.
+     *
+     * @param selector empty for all messages
+     * @param allowsWildcards whether a topic's name may be a pattern; otherwise it is literal
+     */
+    public record Source(DestinationKind kind, String name, String selector, boolean allowsWildcards) {
+        public Source(DestinationKind kind, String name, String selector) {
+            this(kind, name, selector, false);
+        }
+
         public Source {
             Objects.requireNonNull(kind, "kind");
             Objects.requireNonNull(name, "name");

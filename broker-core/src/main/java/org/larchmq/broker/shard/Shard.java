@@ -49,6 +49,7 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.topology.DestinationRemoval;
 import org.larchmq.broker.topology.Destinations;
+import org.larchmq.broker.topology.PatternLifecycle;
 import org.larchmq.broker.topology.RedeliveryPolicy;
 import org.larchmq.broker.topology.TopicSubscriptions;
 import org.larchmq.broker.topology.Topology;
@@ -91,6 +92,7 @@ public final class Shard {
     private final Budgets budgets;
     private final Door door;
     private final Backlogs backlogs;
+    private final PatternLifecycle patterns;
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
     private final AccessReview review;
@@ -145,6 +147,7 @@ public final class Shard {
                 store.logSettings().maxEntryBytes());
         Sessions sessions = new Sessions();
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
+        this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
         rooms.settings().onChange(backlogs::settingsChanged);
         rooms.settings().onChangeOf(retention::settingChanged);
@@ -173,7 +176,7 @@ public final class Shard {
                 new TopicSubscriptions(settings, state, core.journal(), dispatcher, log::endOffset);
         subscriptions.recovered();
         DestinationRemoval removal = new DestinationRemoval(destinationPolicy, state, core.journal(), dispatcher);
-        return new Topology(settings, state, destinations, removal, subscriptions, dispatcher);
+        return new Topology(settings, state, destinations, removal, subscriptions, patterns, dispatcher);
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
@@ -207,6 +210,7 @@ public final class Shard {
         for (String rule : destinationPolicy.ineffectiveRules())
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
         review.begin();
+        patterns.scheduleSweep();
     }
 
     /** See {@link GivenUpMessages}. */

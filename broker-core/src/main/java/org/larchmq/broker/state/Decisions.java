@@ -127,6 +127,11 @@ final class Decisions {
             if (!seen.add(lane)) continue;
             long next = messages.nextPlace(message.destinationId(), message.priority());
             places.add(new FirstOffset(message.destinationId(), message.priority(), next));
+            for (Destination pattern : messages.patternsMatching(message.destinationId())) {
+                if (!seen.add(Queues.idOf(pattern.id(), message.priority()))) continue;
+                places.add(new FirstOffset(
+                        pattern.id(), message.priority(), messages.nextPlace(pattern.id(), message.priority())));
+            }
         }
         return places;
     }

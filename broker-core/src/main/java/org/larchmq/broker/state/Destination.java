@@ -1,9 +1,11 @@
 package org.larchmq.broker.state;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.loop.Earnings;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -18,9 +20,13 @@ public final class Destination {
     /** JMS priorities 0 to 9. */
     public static final int PRIORITIES = 10;
 
+    /** Added to the kind in a record. */
+    private static final int PATTERN_FLAG = 0x80;
+
     private final int id;
     private final DestinationKind kind;
     private final String name;
+    private final boolean isPattern;
     private final Lane[] lanes = new Lane[PRIORITIES];
     private final List<Subscription> subscriptions = new ArrayList<>(1);
     private final Earnings.Account earned = new Earnings.Account();
@@ -36,18 +42,26 @@ public final class Destination {
     private boolean isGone;
 
     Destination(int id, DestinationKind kind, String name) {
+        this(id, kind, name, false);
+    }
+
+    Destination(int id, DestinationKind kind, String name, boolean isPattern) {
         this.id = id;
         this.kind = kind;
         this.name = name;
+        this.isPattern = isPattern;
     }
 
     /** Writes what is known of the destination itself: id 4, kind 1, name. Subscriptions and lanes have their own records. */
     void encode(ByteWriter out) {
-        out.putInt(id).putByte(kind.number()).putShortString(name);
+        out.putInt(id).putByte(kind.number() | (isPattern ? PATTERN_FLAG : 0)).putShortString(name);
     }
 
     static Destination decode(ByteReader in) {
-        return new Destination(in.getInt(), DestinationKind.of(in.getUnsignedByte()), in.getShortString());
+        int id = in.getInt();
+        int kind = in.getUnsignedByte();
+        return new Destination(
+                id, DestinationKind.of(kind & ~PATTERN_FLAG), in.getShortString(), (kind & PATTERN_FLAG) != 0);
     }
 
     public int id() {
@@ -64,6 +78,16 @@ public final class Destination {
 
     public boolean isTopic() {
         return kind.isTopic();
+    }
+
+    /** Whether it is the internal topic of wildcard subscriptions, whose lanes point at the messages of matching topics. */
+    public boolean isPattern() {
+        return isPattern;
+    }
+
+    /** See {@link StoredPayload#outlivesExpiration}. A pattern holds a message on behalf of the topic it was sent to. */
+    public boolean keepsDespiteExpiration(ByteBuffer payload, int at) {
+        return StoredPayload.outlivesExpiration(payload, at, isPattern ? StoredPayload.destinationId(payload, at) : id);
     }
 
     /** Whether it was deleted. */
@@ -188,7 +212,8 @@ public final class Destination {
             traffic = new Traffic();
         }
         traffic.add(event, messages);
-        inventory.traffic().add(event, messages);
+        if (!isPattern || event != Traffic.Event.IN)
+            inventory.traffic().add(event, messages); // its topic counts a message
     }
 
     public long counted(Traffic.Event event) {

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,6 +17,7 @@ final class Directory {
     private final Map<String, Destination> queuesByName = new HashMap<>();
     private final Map<String, Destination> topicsByName = new HashMap<>();
     private final Subscriptions subscriptions = new Subscriptions();
+    private final PatternIndex patterns = new PatternIndex();
     private final Inventory inventory = new Inventory();
     private final Set<Destination> changed = new HashSet<>();
     private final Set<Integer> deleted = new HashSet<>();
@@ -38,6 +40,14 @@ final class Directory {
         return subscriptions;
     }
 
+    PatternIndex patterns() {
+        return patterns;
+    }
+
+    List<Destination> patternsMatching(int destinationId) {
+        return patterns.isEmpty() ? List.of() : patterns.matching(find(destinationId));
+    }
+
     Inventory inventory() {
         return inventory;
     }
@@ -46,13 +56,15 @@ final class Directory {
         Destination replaced = byId.put(destination.id(), destination);
         if (replaced != null) inventory.remove(replaced);
         inventory.add(destination);
-        (destination.isTopic() ? topicsByName : queuesByName).put(destination.name(), destination);
+        if (destination.isPattern()) patterns.add(destination);
+        else (destination.isTopic() ? topicsByName : queuesByName).put(destination.name(), destination);
         if (!destination.kind().isTemporary()) changed.add(destination);
     }
 
     void remove(Destination destination) {
         if (byId.remove(destination.id()) != null) inventory.remove(destination);
-        (destination.isTopic() ? topicsByName : queuesByName).remove(destination.name());
+        patterns.remove(destination);
+        if (!destination.isPattern()) (destination.isTopic() ? topicsByName : queuesByName).remove(destination.name());
         destination.holders().forEach(subscriptions::remove);
         if (destination.kind().isTemporary()) return;
         changed.remove(destination);

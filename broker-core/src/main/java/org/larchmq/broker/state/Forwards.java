@@ -37,6 +37,7 @@ final class Forwards {
         message.set(holder.id(), false, content).at(physicalOffset, entryBytes);
         if (detour.trail().outlivesExpiration()) message.expirationMillis = NewMessage.NEVER;
         queues.append(message, forwarded.queueOffset());
+        if (forwarded.fanOut() != null) queues.fanOut(message, forwarded.fanOut());
         if (holder.retention() != null && (!content.isPersistent() || isRedrive(detour, holder))) {
             holder.retention().release(content.priority(), forwarded.queueOffset(), forwarded.queueOffset() + 1);
         }
@@ -48,7 +49,7 @@ final class Forwards {
         Trail trail = detour.trail();
         return detour.givenUpBy() != 0
                 && trail.originKind() == holder.kind()
-                && trail.originName().equals(holder.name());
+                && (holder.isPattern() || trail.originName().equals(holder.name()));
     }
 
     private static void settleForOthers(Destination holder, MessageForwarded forwarded) {

@@ -217,7 +217,21 @@ public final class HalfMessages implements StatePart {
             places.add(new HalfPlace(
                     to, message.priority(), place, message.physicalOffset(), message.entryBytes(), message.tagHash()));
         }
+        for (int i = 0; i < half.count; i++) if (places.get(i).isInQueue()) addPatterns(places.get(i), next, places);
         return places;
+    }
+
+    /** Adds a message's offsets in the matching wildcard patterns. */
+    private void addPatterns(HalfPlace inTopic, Map<Long, Long> next, List<HalfPlace> places) {
+        int priority = inTopic.priority();
+        for (Destination pattern : messages.patternsMatching(inTopic.destinationId())) {
+            long offset = next.merge(
+                    Queues.idOf(pattern.id(), priority),
+                    messages.nextPlace(pattern.id(), priority),
+                    (taken, end) -> taken + 1);
+            places.add(new HalfPlace(
+                    pattern.id(), priority, offset, inTopic.physicalOffset(), inTopic.entryBytes(), inTopic.tagHash()));
+        }
     }
 
     /** Messages of halves that wait for one destination. */

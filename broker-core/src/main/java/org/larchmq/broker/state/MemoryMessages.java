@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.message.MessageLayout;
 
@@ -26,6 +27,39 @@ final class MemoryMessages {
         if (MessageLayout.isTracked(buffer, at)) duplicates.keptInMemory(buffer, at, arrivedAt);
         destination.count(Traffic.Event.IN, 1);
         return true;
+    }
+
+    /** Keeps a message for a topic and for its matching patterns, or for none of them if the budget is used up. */
+    boolean keep(
+            Destination topic,
+            List<Destination> patterns,
+            ByteBuffer buffer,
+            int at,
+            int size,
+            long arrivedAt,
+            String publisher) {
+        List<Lane> filled = new ArrayList<>(patterns.size());
+        boolean fits = true;
+        for (Destination pattern : patterns) {
+            int wanted = countWanting(pattern.subscriptions(), buffer, at, publisher);
+            if (wanted == 0) continue;
+            fits = keep(pattern, buffer, at, size, publisher, wanted);
+            if (!fits) break;
+            Lane lane = pattern.lane(MessageLayout.priority(buffer, at));
+            lane.inMemory().setTopicOfLast(topic);
+            filled.add(lane);
+        }
+        if (fits && keep(topic, buffer, at, size, arrivedAt, publisher)) {
+            for (Destination pattern : patterns) pattern.count(Traffic.Event.IN, 1);
+            return true;
+        }
+        filled.forEach(this::dropLast); // the caller stores it in the log instead
+        return false;
+    }
+
+    private void dropLast(Lane lane) {
+        for (Subscription each : lane.destination().subscriptions())
+            settle(each, lane.priority(), lane.inMemory().endOffset() - 1);
     }
 
     private boolean keep(Destination destination, ByteBuffer buffer, int at, int size, String publisher, int wanted) {

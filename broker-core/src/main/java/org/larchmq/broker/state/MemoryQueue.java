@@ -34,6 +34,7 @@ public final class MemoryQueue {
         private final long loggedBefore;
         private final String publisher;
         private int unsettledSubscriptions;
+        private Destination topic;
 
         private Message(byte[] bytes, int tagHash, long loggedBefore, String publisher, int subscriptions) {
             this.bytes = bytes;
@@ -54,6 +55,11 @@ public final class MemoryQueue {
 
         public long loggedBefore() {
             return loggedBefore;
+        }
+
+        /** The topic it was sent to; null unless it is in the lane of a wildcard pattern. */
+        public Destination topic() {
+            return topic;
         }
 
         /** Who sent it, for noLocal; null when nobody asks. */
@@ -77,6 +83,11 @@ public final class MemoryQueue {
         ring[index(end++)] = new Message(copy, tagHash, loggedBefore, publisher, subscriptions);
         inRing++;
         return true;
+    }
+
+    /** Records the topic of the message that was appended last. */
+    void setTopicOfLast(Destination topic) {
+        ring[index(end - 1)].topic = topic;
     }
 
     /** When its messages may expire. */

@@ -61,6 +61,7 @@ final class Messages {
         if (content.isTracked()) duplicates.stored(physicalOffset, content.producerId(), content.sequence());
         if (isDelayed) schedule.add(message);
         else queues.append(message, stored.queueOffset());
+        if (stored.fanOut() != null) queues.fanOut(message, stored.fanOut());
     }
 
     private void move(long physicalOffset, int entryBytes, MessageMoved moved) {
@@ -97,6 +98,15 @@ final class Messages {
     /** The messages of a transaction that is committed go where they belong. */
     void publish(List<StagedMessage> staged, List<FirstOffset> places) {
         queues.fillUpTo(places);
-        for (int i = 0; i < staged.size(); i++) publish(message.set(staged.get(i)), Queues.NEXT);
+        for (int i = 0; i < staged.size(); i++) {
+            publish(message.set(staged.get(i)), Queues.NEXT);
+            if (message.deliverAtMillis != 0) continue;
+            List<Destination> patterns = patternsMatching(message.destinationId);
+            for (int p = 0; p < patterns.size(); p++) queues.append(patterns.get(p), message, Queues.NEXT);
+        }
+    }
+
+    List<Destination> patternsMatching(int destinationId) {
+        return directory.patternsMatching(destinationId);
     }
 }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
+import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.store.queue.ConsumeQueue;
 import org.larchmq.store.queue.ConsumeQueueStore;
@@ -101,7 +102,16 @@ final class Queues {
 
     /** Appends a row. @param queueOffset its place, or {@link #NEXT} */
     void append(NewMessage message, long queueOffset) {
-        Destination destination = directory.find(message.destinationId);
+        append(directory.find(message.destinationId), message, queueOffset);
+    }
+
+    /** Appends a row to each pattern that the message's entry names. */
+    void fanOut(NewMessage message, FanOut fanOut) {
+        for (FirstOffset offset : fanOut.offsets())
+            append(directory.find(offset.destinationId()), message, offset.queueOffset());
+    }
+
+    void append(Destination destination, NewMessage message, long queueOffset) {
         if (destination == null) return; // deleted meanwhile, or a temporary one of an earlier process
         Lane lane = lane(destination, message.priority);
         if (queueOffset != NEXT) fillUpTo(lane, queueOffset);

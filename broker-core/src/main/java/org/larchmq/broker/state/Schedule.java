@@ -162,23 +162,31 @@ public final class Schedule implements StatePart {
                 takeOut(message);
                 continue;
             }
-            long queueOffset = next.merge(
-                    Queues.idOf(message.destinationId(), message.priority()),
-                    queues.nextPlace(message.destinationId(), message.priority()),
-                    (taken, end) -> taken + 1);
-            due.add(new DueMessages.Due(
-                    message.destinationId(),
-                    message.priority(),
-                    message.isVolatile(),
-                    queueOffset,
-                    message.dueMillis(),
-                    message.physicalOffset(),
-                    message.entryBytes(),
-                    message.tagHash(),
-                    message.producerId(),
-                    message.sequence()));
+            due.add(dueIn(message.destinationId(), message, message.dueMillis(), next));
+            for (Destination pattern : directory.patternsMatching(message.destinationId()))
+                due.add(dueIn(pattern.id(), message, 0, next));
+            if (due.size() >= limit) break;
         }
         return due;
+    }
+
+    /** @param next the last offset that this entry has taken in each lane */
+    private DueMessages.Due dueIn(int destinationId, DelayedMessage message, long dueMillis, Map<Long, Long> next) {
+        long queueOffset = next.merge(
+                Queues.idOf(destinationId, message.priority()),
+                queues.nextPlace(destinationId, message.priority()),
+                (taken, end) -> taken + 1);
+        return new DueMessages.Due(
+                destinationId,
+                message.priority(),
+                message.isVolatile(),
+                queueOffset,
+                dueMillis,
+                message.physicalOffset(),
+                message.entryBytes(),
+                message.tagHash(),
+                message.producerId(),
+                message.sequence());
     }
 
     /** Shows some messages to a count. Returns what to go on with, or -1. */

@@ -224,6 +224,10 @@ public final class ShardState implements StateMachine {
         return retentions.all();
     }
 
+    public PatternIndex patterns() {
+        return directory.patterns();
+    }
+
     public Inventory inventory() {
         return directory.inventory();
     }
@@ -285,7 +289,8 @@ public final class ShardState implements StateMachine {
 
     /** Whether the log has to keep a destination's persistent messages: somebody will have them after a restart. */
     public boolean isLogged(Destination destination) {
-        return destination.hasDurableSubscriptions();
+        return destination.hasDurableSubscriptions()
+                || patterns().anyMatching(destination, Destination::hasDurableSubscriptions);
     }
 
     /** What administrators have set for destinations. */
@@ -402,6 +407,8 @@ public final class ShardState implements StateMachine {
     /** Keeps a message in memory for the subscriptions that want it; false when the budget is used up. */
     public boolean keepInMemory(
             Destination destination, ByteBuffer buffer, int at, int size, long arrivedAt, String publisher) {
+        List<Destination> patterns = patterns().matching(destination);
+        if (!patterns.isEmpty()) return inMemory.keep(destination, patterns, buffer, at, size, arrivedAt, publisher);
         return inMemory.keep(destination, buffer, at, size, arrivedAt, publisher);
     }
 

@@ -61,6 +61,8 @@ final class Topology implements StatePart {
     void apply(long physicalOffset, TopologyEntry entry) {
         if (entry instanceof DestinationCreated created) {
             add(created.destinationId(), created.destinationKind(), created.name());
+        } else if (entry instanceof TopologyEntry.PatternCreated created) {
+            add(new Destination(created.destinationId(), DestinationKind.TOPIC, created.pattern(), true));
         } else if (entry instanceof DestinationDeleted gone) {
             Destination destination = directory.find(gone.destinationId());
             if (destination != null) remove(destination);

@@ -78,6 +78,11 @@ public final class Destinations {
         whenCreated = listener;
     }
 
+    /** A pattern counts as a permanent destination from its first durable subscription on. */
+    public void patternBecameDurable(Destination pattern) {
+        whenCreated.accept(pattern);
+    }
+
     /** Returns a queue that the broker itself sends to, made when it is missing, whatever the limits. */
     Destination openOwn(String name) {
         Destination existing = state.find(false, name);

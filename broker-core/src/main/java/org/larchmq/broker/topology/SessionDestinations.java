@@ -89,7 +89,14 @@ public final class SessionDestinations {
 
     /** @throws ProtocolException AUTHORIZATION unless the user has the permission, or the session owns the destination */
     public void require(Permission permission, Destination destination) {
-        if (!owns(destination)) guard.require(permission, destination.kind(), destination.name());
+        if (destination.isPattern()) guard.requirePattern(permission, destination.name());
+        else if (!owns(destination)) guard.require(permission, destination.kind(), destination.name());
+    }
+
+    /** Returns the internal topic of a pattern that the session wants to subscribe to. This needs no permission to create. */
+    public Destination resolvePattern(String pattern) {
+        guard.requirePattern(Permission.CONSUME, Names.checkName(pattern));
+        return topology.patterns().open(pattern);
     }
 
     /**

@@ -14,6 +14,7 @@ public final class Topology {
     private final TemporaryDestinations temporaries;
     private final DestinationRemoval removal;
     private final TopicSubscriptions subscriptions;
+    private final PatternLifecycle patterns;
     private final Dispatcher dispatcher;
     private final ShardState state;
 
@@ -23,11 +24,13 @@ public final class Topology {
             Destinations destinations,
             DestinationRemoval removal,
             TopicSubscriptions subscriptions,
+            PatternLifecycle patterns,
             Dispatcher dispatcher) {
         this.destinations = destinations;
         this.temporaries = new TemporaryDestinations(settings.limits(), state, destinations, removal.holders());
         this.removal = removal;
         this.subscriptions = subscriptions;
+        this.patterns = patterns;
         this.dispatcher = dispatcher;
         this.state = state;
     }
@@ -51,6 +54,10 @@ public final class Topology {
 
     public Holders holders() {
         return removal.holders();
+    }
+
+    PatternLifecycle patterns() {
+        return patterns;
     }
 
     TemporaryDestinations temporaries() {

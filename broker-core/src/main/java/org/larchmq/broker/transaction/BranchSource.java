@@ -12,7 +12,6 @@ import org.larchmq.broker.state.Destination;
 record BranchSource(Destination destination, SessionGuard guard) {
     /** Whether the receiver has lost the permission. A temporary destination needs none. */
     boolean isForbidden() {
-        return !destination.kind().isTemporary()
-                && !guard.allows(Permission.CONSUME, destination.kind(), destination.name());
+        return !destination.kind().isTemporary() && !guard.allows(Permission.CONSUME, destination);
     }
 }

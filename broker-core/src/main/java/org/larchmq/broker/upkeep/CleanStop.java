@@ -1,6 +1,8 @@
 package org.larchmq.broker.upkeep;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -60,7 +62,7 @@ public final class CleanStop {
     public boolean run(boolean nothingOwed) {
         long lost = 0;
         for (Destination destination : state.destinations()) {
-            if (!state.isLogged(destination)) continue;
+            if (!destination.hasDurableSubscriptions()) continue;
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 Lane lane = destination.lane(priority);
                 if (lane != null) lost += spool(destination, lane);
@@ -122,7 +124,7 @@ public final class CleanStop {
         Row row = new Row();
         int rows = 0;
         for (Destination destination : state.destinations()) {
-            if (!state.isLogged(destination)) continue;
+            if (!destination.hasDurableSubscriptions()) continue;
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 Lane lane = destination.lane(priority);
                 if (lane == null) continue;
@@ -183,8 +185,11 @@ public final class CleanStop {
     }
 
     private void store(Destination destination, Lane lane, long offset, MemoryQueue.Message message) {
-        journal.append(new MessageStored()
-                .set(destination.id(), 0, lane.logged().endOffset(), true, message.publisher(), forTheLog(message)));
+        FanOut origin =
+                message.topic() == null ? null : new FanOut(message.topic().name(), List.of());
+        journal.appendAccepted(new MessageStored()
+                .set(destination.id(), 0, lane.logged().endOffset(), true, message.publisher(), forTheLog(message))
+                .withFanOut(origin));
         for (Subscription subscription : destination.subscriptions()) remember(subscription, lane, offset);
     }
 

@@ -96,8 +96,7 @@ final class MessageCopies {
         boolean isVolatile = ShardState.isVolatile(row.flags());
         boolean lost = isVolatile && place < lane.volatileLostBelow();
         boolean expired = Expiry.isOver(stored, at, clockMillis.getAsLong())
-                && !StoredPayload.outlivesExpiration(
-                        stored, 0, lane.destination().id())
+                && !lane.destination().keepsDespiteExpiration(stored, 0)
                 && !dispatcher.expired().areKept(lane.destination());
         for (Subscription subscription : lane.destination().holders()) {
             // such a one is never handed out (7.9), and might be taken for a younger message at its new place

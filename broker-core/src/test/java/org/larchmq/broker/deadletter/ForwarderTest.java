@@ -333,7 +333,7 @@ class ForwarderTest {
 
     @Test
     void anUndecidedHalfOfADeletedQueueStillHasATrail() {
-        Trail trail = forwarder().trailOf(null, 999, queue("dead"));
+        Trail trail = forwarder().trailOf(null, 999, null, queue("dead"));
         assertThat(trail.originName()).isEqualTo("(deleted)");
         assertThat(trail.reason()).startsWith("UNDECIDED");
     }

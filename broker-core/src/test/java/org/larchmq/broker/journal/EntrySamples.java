@@ -152,6 +152,10 @@ public final class EntrySamples {
                         List.of(new ClusterChanged.Voter(1L << 62, "a:5684"), new ClusterChanged.Voter(-1, "")),
                         List.of(-2L, 7L),
                         "a=1 b=2"),
-                new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId));
+                new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId),
+                new TopologyEntry.PatternCreated(9, "a.>"),
+                new MessageStored()
+                        .set(7, 0, 42, false, "c", message(0, 4))
+                        .withFanOut(new FanOut("a.b", List.of(new FirstOffset(9, 4, 5)))));
     }
 }

@@ -17,7 +17,7 @@ class StoredPayloadTest {
             value = {"-, false", "-, true", "'', false", "client, true", "größe, false", "\u0000conn 7, true"})
     void eachFieldIsFoundByItselfWhereAWholePayloadHasIt(String publisher, boolean isVolatile) {
         ByteWriter out = new ByteWriter(64).putLong(0); // what stands before it
-        StoredPayload.encode(out, 77, isVolatile, publisher, 1L << 40, -2);
+        StoredPayload.encode(out, 77, isVolatile, publisher, null, 1L << 40, -2);
         ByteBuffer log = ByteBuffer.wrap(out.putBytes(MESSAGE).toByteArray());
         StoredPayload whole = StoredPayload.of(log.duplicate().position(8));
         assertThat(whole.destinationId()).isEqualTo(77).isEqualTo(StoredPayload.destinationId(log, 8));

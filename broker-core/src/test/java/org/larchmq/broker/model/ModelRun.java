@@ -15,6 +15,7 @@ import org.larchmq.broker.model.ReferenceModel.Dest;
 import org.larchmq.broker.model.ReferenceModel.Filter;
 import org.larchmq.broker.model.ReferenceModel.Msg;
 import org.larchmq.broker.model.ReferenceModel.Sub;
+import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.Views;
@@ -54,6 +55,9 @@ final class ModelRun {
             new Filter(
                     "JMS_LARCH_ORIGINAL_DESTINATION LIKE 'topic:%'",
                     copy -> copy.origin != null && copy.origin.dest.isTopic));
+
+    /** Overlaps the other topics. It keeps the default settings, which they would otherwise inherit. */
+    private static final String ALL_PRICES = "prices.#";
 
     final ReferenceModel model = new ReferenceModel();
     private final long seed;
@@ -139,9 +143,14 @@ final class ModelRun {
 
     private void configure() {
         for (String name : List.of("DLQ", "orders", "retry")) create(new Dest(name, false));
-        for (String name : List.of("prices.eur", "prices.usd")) create(new Dest(name, true));
+        for (String name : List.of("prices.eur", "prices.usd", ALL_PRICES, "rates.*")) create(new Dest(name, true));
         for (Dest dest : model.destinations.values()) {
-            if (!dest.name.equals("DLQ")) configure(dest);
+            if (dest.name.equals(ALL_PRICES)) {
+                dest.maxDeliveries = SimulatedBroker.MAX_DELIVERIES;
+                dest.deadLetterQueue = model.destinations.get("DLQ");
+            } else if (!dest.name.equals("DLQ")) {
+                configure(dest);
+            }
             if (!dest.isTopic) continue;
             open(subscribe(dest, true, true));
             open(subscribe(dest, true, false));
@@ -150,7 +159,7 @@ final class ModelRun {
 
     private void create(Dest dest) {
         model.destinations.put(dest.name, dest);
-        broker.administer(admin -> admin.changes().create(dest.isTopic, dest.name));
+        if (!dest.isPattern()) broker.administer(admin -> admin.changes().create(dest.isTopic, dest.name));
     }
 
     private void configure(Dest dest) {
@@ -187,6 +196,7 @@ final class ModelRun {
 
     private void changeSetting() {
         Dest dest = pick(model.destinations.values());
+        if (dest.name.equals(ALL_PRICES)) return;
         if (dest.paused || oneIn(4)) dest.paused = set(dest, "paused", !dest.paused);
         else dest.maxMessages = set(dest, "limit.messages", 2 + random.nextInt(8));
     }
@@ -201,7 +211,8 @@ final class ModelRun {
         long due = oneIn(8) ? model.nowMillis + DELAY : 0;
         boolean persistent = mustPersist || to.dropsOldest || due > 0 || !oneIn(4);
         long expires = oneIn(4) ? model.nowMillis + TIME_TO_LIVE : ReferenceModel.NONE;
-        Msg msg = new Msg(++lastNumber, tag, group, priority, persistent, due, expires);
+        String sentTo = to.name.replaceAll("[*#]", "t" + lastNumber % 3);
+        Msg msg = new Msg(++lastNumber, sentTo, tag, group, priority, persistent, due, expires);
         history.add("send to " + to + " " + msg);
         return msg;
     }
@@ -217,14 +228,14 @@ final class ModelRun {
                 .encode(msg.number(), model.nowMillis);
     }
 
-    private int handle(Dest dest) {
-        return producer.handle(dest.isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, dest.name);
+    private int handle(Dest dest, Msg msg) {
+        return producer.handle(dest.isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, msg.sentTo());
     }
 
     private void send() {
         Dest to = pick(model.destinations.values());
         Msg msg = randomMessage(to, false);
-        assertThat(broker.receipt(then -> producer.send(handle(to), encode(msg), then)))
+        assertThat(broker.receipt(then -> producer.send(handle(to, msg), encode(msg), then)))
                 .isEqualTo(model.send(to, msg) ? ErrorCode.OK : ErrorCode.LIMIT_REACHED);
     }
 
@@ -350,8 +361,8 @@ final class ModelRun {
         Dest to = pick(model.destinations.values());
         Msg msg = randomMessage(to, true);
         boolean isAccepted = model.send(to, msg);
-        Reply reply = broker.answer(then ->
-                session.client.commit(++lastNumber, List.of(handle(to)), List.of(encode(msg)), then, session.ranges()));
+        Reply reply = broker.answer(then -> session.client.commit(
+                ++lastNumber, List.of(handle(to, msg)), List.of(encode(msg)), then, session.ranges()));
         assertThat(reply.code()).isEqualTo(isAccepted ? ErrorCode.OK : ErrorCode.LIMIT_REACHED);
         if (isAccepted) session.endTransaction(model::settle);
         else rollBack(session);
@@ -459,7 +470,7 @@ final class ModelRun {
     }
 
     private long backlogOf(Sub sub) {
-        return broker.shard.state().find(sub.dest.isTopic, sub.dest.name).subscriptions().stream()
+        return Listings.find(broker.shard.state(), sub.dest.isTopic, sub.dest.name).subscriptions().stream()
                 .filter(each -> each.terms().name().equals(sub.name))
                 .findFirst()
                 .orElseThrow()

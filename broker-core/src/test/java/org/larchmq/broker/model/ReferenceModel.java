@@ -28,6 +28,7 @@ final class ReferenceModel {
     /** @param group null for none */
     record Msg(
             int number,
+            String sentTo,
             String tag,
             String group,
             int priority,
@@ -61,6 +62,15 @@ final class ReferenceModel {
             this.name = name;
             this.isTopic = isTopic;
             if (!isTopic) subs.add(new Sub(this, "", true, true, Filter.ALL));
+        }
+
+        boolean isPattern() {
+            return name.endsWith("*") || name.endsWith("#");
+        }
+
+        /** The names of the model have two words. */
+        boolean matches(String topic) {
+            return isPattern() && topic.startsWith(name.substring(0, name.length() - 1));
         }
 
         Sub queue() {
@@ -122,7 +132,10 @@ final class ReferenceModel {
 
         @Override
         public String toString() {
-            return msg.number + (origin == null ? "" : " from " + origin + " '" + reason + "' redriven " + redriven);
+            if (origin == null && !sub.dest.isPattern()) return Integer.toString(msg.number);
+            String topic = "topic://" + msg.sentTo + "/";
+            String from = origin == null ? topic : origin.dest.isPattern() ? topic + origin.name : origin.toString();
+            return msg.number + " from " + from + " '" + reason + "' redriven " + redriven;
         }
     }
 
@@ -132,7 +145,7 @@ final class ReferenceModel {
 
     /** The subscriptions that a message to this destination is offered to. */
     List<Sub> subscribersOf(Dest to) {
-        return List.copyOf(to.subs);
+        return subs().filter(sub -> sub.dest == to || sub.dest.matches(to.name)).toList();
     }
 
     void covered(String rule) {
@@ -144,6 +157,11 @@ final class ReferenceModel {
     /** Returns false if a limit rejects the message. */
     boolean send(Dest to, Msg msg) {
         if (subscribersOf(to).stream().anyMatch(sub -> selects(sub, msg) && rejectsSenders(sub))) return false;
+        // a scheduled message counts against its topic, which inherits the limit of the pattern
+        long delayed = scheduled.stream()
+                .filter(each -> each.msg.sentTo.equals(msg.sentTo))
+                .count();
+        if (to.isPattern() && !to.dropsOldest && delayed >= to.maxMessages) return false;
         if (msg.dueMillis > nowMillis) scheduled.add(new Scheduled(msg, to, subscribersOf(to)));
         else publish(msg, subscribersOf(to));
         return true;
@@ -155,7 +173,7 @@ final class ReferenceModel {
 
     private boolean rejectsSenders(Sub sub) {
         if (sub.dest.dropsOldest) return false;
-        long delayed = sub.filter == Filter.ALL
+        long delayed = sub.filter == Filter.ALL && !sub.dest.isPattern()
                 ? scheduled.stream().filter(each -> each.to == sub.dest).count()
                 : 0;
         boolean isFull = sub.copies.size() + delayed >= sub.dest.maxMessages;
@@ -257,7 +275,7 @@ final class ReferenceModel {
         copy.reason = "";
         copy.redriven++;
         settle(letter);
-        covered("redriven");
+        covered(to.dest.isPattern() ? "redriven to a pattern" : "redriven");
     }
 
     // ---- time and crashes

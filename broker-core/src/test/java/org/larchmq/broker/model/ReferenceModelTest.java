@@ -34,6 +34,7 @@ class ReferenceModelTest {
                         "dead-lettered",
                         "dead-lettered again",
                         "redriven",
+                        "redriven to a pattern",
                         "due",
                         "expired",
                         "expired to queue",

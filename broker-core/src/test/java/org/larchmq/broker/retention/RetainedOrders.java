@@ -17,7 +17,7 @@ import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.queue.Row;
 
 /** A simulated broker whose destination "orders" is used with retention. */
-abstract class RetainedOrders extends OrdersQueue {
+public abstract class RetainedOrders extends OrdersQueue {
     final Retention retention() {
         return orders().retention();
     }
@@ -64,7 +64,7 @@ abstract class RetainedOrders extends OrdersQueue {
     }
 
     /** Runs other traffic until everything that is in the log now has been relocated. */
-    final void relocateAll() {
+    protected final void relocateAll() {
         long end = broker.shard.log().endOffset();
         for (int i = 0; i < 30 && broker.shard.log().startOffset() < end; i++) {
             sendMebibyte("traffic");
@@ -74,7 +74,7 @@ abstract class RetainedOrders extends OrdersQueue {
         assertThat(broker.shard.log().startOffset()).isGreaterThanOrEqualTo(end);
     }
 
-    final void crashAndLoseCatalog() {
+    protected final void crashAndLoseCatalog() {
         broker.advance(400); // a checkpoint, so that there is a catalog to lose
         disk = disk.afterPowerLoss();
         List<String> catalog = disk.paths().stream()

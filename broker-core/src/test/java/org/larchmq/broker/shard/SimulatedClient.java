@@ -67,6 +67,8 @@ public final class SimulatedClient implements SessionOutput {
     public boolean isWritable = true;
     /** Whether the broker wants to do nothing more for this client for now. */
     public boolean isHeld;
+    /** False for a client of protocol version 4. */
+    public boolean knowsWildcards = true;
 
     private final List<Runnable> collected = new ArrayList<>();
     private final Map<Integer, Consumer<Reply>> waiting = new HashMap<>();
@@ -175,7 +177,7 @@ public final class SimulatedClient implements SessionOutput {
     /** A consumer of a topic, with the name of its subscription. */
     public void subscribe(
             int consumerId, String topic, String name, int flags, String selector, int credit, Consumer<Reply> then) {
-        var source = new ConsumerRequest.Source(DestinationKind.TOPIC, topic, selector);
+        var source = new ConsumerRequest.Source(DestinationKind.TOPIC, topic, selector, knowsWildcards);
         consume(consumerId, source, name, flags, new ConsumerRequest.Credit(credit, Integer.MAX_VALUE), then);
     }
 

@@ -63,6 +63,11 @@ public final class SimulatedLoad {
     public static final BrokerSettings SETTINGS =
             SimulatedBroker.SETTINGS.with(new HalfSettings(100, 300, 3, HalfSettings.Undecided.DEAD_LETTER, 1_000));
 
+    /** How the durable subscriptions and then the non-durable ones name the topic. The seed chooses a row. */
+    private static final List<List<String>> TOPIC_NAMES = List.of(
+            List.of("t3", "t3", "t3"), List.of("t3", "t3.#", ">"), List.of("t3", "t3", "*"), List.of("*", "#", "*"));
+
+    private final List<String> topicNames;
     private final Random random;
     private final Mutant mutant;
     private final boolean sendsManyOften;
@@ -162,13 +167,14 @@ public final class SimulatedLoad {
 
         /** A subscription that ends with this session. */
         private void listen() {
-            client.subscribe(SOFT_SUBSCRIBER, "t" + QUEUES, "", 0, "", 1 + random.nextInt(8), reply -> {
-                if (reply.code() != ErrorCode.OK) throw new AssertionError(reply.text());
-                add(of(Op.SUBSCRIBE, Phase.OK)
-                        .session(name)
-                        .dest(destination(QUEUES))
-                        .sub("soft-" + name));
-            });
+            client.subscribe(
+                    SOFT_SUBSCRIBER, topicNames.get(SUBSCRIPTIONS), "", 0, "", 1 + random.nextInt(8), reply -> {
+                        if (reply.code() != ErrorCode.OK) throw new AssertionError(reply.text());
+                        add(of(Op.SUBSCRIBE, Phase.OK)
+                                .session(name)
+                                .dest(destination(QUEUES))
+                                .sub("soft-" + name));
+                    });
         }
 
         /**
@@ -179,7 +185,7 @@ public final class SimulatedLoad {
             if (isUnansweredByTopic()) return;
             client.subscribe(
                     FIRST_SUBSCRIBER + sub,
-                    "t" + QUEUES,
+                    topicNames.get(sub),
                     "sub" + sub,
                     SimulatedClient.DURABLE | SimulatedClient.SHARED,
                     "",
@@ -529,6 +535,7 @@ public final class SimulatedLoad {
     }
 
     SimulatedLoad(long seed, Random random, LongSupplier wallMillis, Mutant mutant, boolean sendsManyOften) {
+        this.topicNames = TOPIC_NAMES.get(Math.floorMod(seed, TOPIC_NAMES.size()));
         this.random = random;
         this.wallMillis = wallMillis;
         this.mutant = mutant;

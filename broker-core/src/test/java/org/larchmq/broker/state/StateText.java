@@ -54,7 +54,9 @@ public final class StateText {
         TreeMap<String, Destination> byName = new TreeMap<>();
         for (Destination destination : state.destinations()) {
             if (!destination.kind().isTemporary())
-                byName.put(destination.kind() + " " + destination.name(), destination);
+                byName.put(
+                        (destination.isPattern() ? "PATTERN" : destination.kind()) + " " + destination.name(),
+                        destination);
         }
         byName.forEach(this::destination);
         delayed(state);

@@ -61,7 +61,8 @@ final class ConsumerFrames implements FrameFamily {
     }
 
     private static void create(BrokerSession broker, CreateConsumer frame) {
-        var source = new ConsumerRequest.Source(frame.kind(), frame.destination(), frame.selector());
+        var source = new ConsumerRequest.Source(
+                frame.kind(), frame.destination(), frame.selector(), frame.has(CreateConsumer.WILDCARDS));
         if (frame.has(CreateConsumer.BROWSER)) {
             broker.openBrowser(frame.requestId(), frame.consumerId(), source);
             return;

@@ -4,7 +4,9 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Names;
+import org.larchmq.message.Wildcards;
 import org.larchmq.wire.Frames.CreateConsumer;
 
 /**
@@ -76,6 +78,10 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
 
     /** Flags of CREATE_CONSUMER. */
     int flags() {
-        return kind.flags | (noLocal ? CreateConsumer.NO_LOCAL : 0);
+        return kind.flags | (noLocal ? CreateConsumer.NO_LOCAL : 0) | (isPattern(from) ? CreateConsumer.WILDCARDS : 0);
+    }
+
+    static boolean isPattern(LarchDestination destination) {
+        return destination.kind() == DestinationKind.TOPIC && Wildcards.isPattern(destination.name());
     }
 }

@@ -83,6 +83,7 @@ final class OpenConsumers {
 
     /** Returns false when the session has left the transport meanwhile, so that the consumer must be made again. */
     private boolean openOn(Transport on, ConsumerInbox consumer) throws JMSException {
+        requireSupport(on, consumer);
         Frames.Reply reply = on.callOrThrow(timeoutMillis, consumer.creation());
         consumer.setTrackingAdvised(reply.value() == CreateConsumer.TRACKING_ADVISED);
         if (inbox.add(consumer, on)) return true;
@@ -93,6 +94,11 @@ final class OpenConsumers {
                 on,
                 () -> on.call(closeMillis, (id, out) -> new Frames.CloseConsumer(id, consumer.id(), 0).encode(out)));
         throw JmsErrors.closed("session");
+    }
+
+    /** An older broker would take a pattern literally, and silently deliver nothing. */
+    private static void requireSupport(Transport on, ConsumerInbox consumer) throws JMSException {
+        if (ConsumerRequest.isPattern(consumer.destination())) on.require(5, "a wildcard subscription");
     }
 
     /** Keeps the application's handle, so that it is closed with the session. */
@@ -193,6 +199,7 @@ final class OpenConsumers {
     /** Makes the consumers again on another transport, and returns them. They get no credit yet. */
     List<ConsumerInbox> makeAgain(Transport to) throws JMSException {
         List<ConsumerInbox> all = inbox.openConsumers();
+        for (ConsumerInbox consumer : all) requireSupport(to, consumer);
         List<Transport.PendingRequest> requests = new ArrayList<>();
         for (ConsumerInbox consumer : all) requests.add(to.ask(consumer.creation()));
         to.outbound().flush();

@@ -23,6 +23,7 @@ import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.send.MessageSender;
 import org.larchmq.jms.internal.transaction.BranchSession;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.Trail;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.slf4j.Logger;
@@ -99,7 +100,11 @@ final class SessionCore implements BranchSession {
     }
 
     LarchMessage decode(ConsumerInbox consumer, Delivered delivered) {
-        LarchMessage message = decode(consumer.destination(), delivered);
+        LarchDestination from = consumer.destination();
+        Trail trail = delivered.trail();
+        // for a wildcard subscriber, the trail names the topic that the message was sent to
+        if (trail != null && from.kind().isTopic()) from = LarchDestination.of(trail.originKind(), trail.originName());
+        LarchMessage message = decode(from, delivered);
         message.deliveredAs(consumer, consumer.handedAfter(), delivered.sequence());
         return message;
     }

@@ -1,0 +1,108 @@
+package org.larchmq.broker.topology;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
+import org.larchmq.broker.journal.TopologyEntry.PatternCreated;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.PatternIndex;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.store.io.StoreException;
+
+/**
+ * Creates the internal topic of a pattern for its first subscriber, and deletes it about a minute after the last one left.
+ * The delay spares short-lived and reconnecting subscribers the log entries. Confined to the shard's event loop.
+ */
+@NullMarked
+public final class PatternLifecycle {
+    /** Bounds the offsets that one commit entry lists. */
+    private static final int MAX_PATTERNS = 10_000;
+
+    private static final int CREATIONS_PER_CLEANUP = 256;
+    private static final long SWEEP_MILLIS = 30_000;
+
+    private final Foundation shard;
+    private final PatternIndex index;
+    private final Destinations destinations;
+    private final Set<Destination> unusedAtLastSweep = new HashSet<>();
+    private int creationsSinceSweep;
+    private boolean isSweepScheduled;
+
+    public PatternLifecycle(Foundation shard, Destinations destinations) {
+        this.shard = shard;
+        this.index = shard.state().patterns();
+        this.destinations = destinations;
+    }
+
+    /**
+     * Returns the internal topic of a pattern, and creates it if necessary.
+     *
+     * @throws ProtocolException LIMIT_REACHED
+     */
+    public Destination open(String pattern) {
+        Destination existing = index.find(pattern);
+        if (existing != null) {
+            unusedAtLastSweep.remove(existing);
+            return existing;
+        }
+        shard.journal().require(FeatureLevel.V2, "a wildcard subscription");
+        // unused patterns count against no user's quota, so they must not fill the broker's limits
+        if (!admits(pattern) || ++creationsSinceSweep % CREATIONS_PER_CLEANUP == 0) unused().forEach(this::delete);
+        if (!admits(pattern)) throw limitReached(pattern);
+        destinations.checkCount();
+        int id = shard.state().nextId();
+        shard.journal().append(new PatternCreated(id, pattern));
+        scheduleSweep();
+        return shard.state().destination(id);
+    }
+
+    private boolean admits(String pattern) {
+        return index.all().size() < MAX_PATTERNS && index.admitsShapeOf(pattern);
+    }
+
+    private ProtocolException limitReached(String pattern) {
+        String limit = index.admitsShapeOf(pattern)
+                ? MAX_PATTERNS + " different patterns"
+                : PatternIndex.MAX_SHAPES + " different arrangements of wildcards";
+        return new ProtocolException(
+                ErrorCode.LIMIT_REACHED,
+                "cannot subscribe to '" + pattern + "': subscriptions already use " + limit
+                        + ", which is the maximum; use an existing pattern with a selector, or delete unused subscriptions");
+    }
+
+    /** Starts deleting unused patterns, such as those of non-durable subscribers before a restart. */
+    public void scheduleSweep() {
+        if (isSweepScheduled || index.all().isEmpty()) return;
+        isSweepScheduled = true;
+        shard.cycle().runLater(SWEEP_MILLIS, this::sweep);
+    }
+
+    private void sweep() {
+        isSweepScheduled = false;
+        creationsSinceSweep = 0;
+        try {
+            unused().stream().filter(unusedAtLastSweep::contains).forEach(this::delete);
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e; // on a full disk the next sweep tries again
+        }
+        unusedAtLastSweep.clear();
+        unusedAtLastSweep.addAll(unused());
+        scheduleSweep();
+    }
+
+    private List<Destination> unused() {
+        return index.all().stream()
+                .filter(pattern -> pattern.subscriptions().isEmpty())
+                .toList();
+    }
+
+    private void delete(Destination pattern) {
+        shard.journal().append(new DestinationDeleted(pattern.id()));
+        shard.cycle().schedule();
+    }
+}
