@@ -139,7 +139,7 @@ paths:
                   type: string
                   maxLength: 1024
                 ticket:
-                  description: A ticket of 'console', in place of user and password.
+                  description: A ticket of 'console', instead of user and password.
                   type: string
                   maxLength: 100
   /api/v1/logout:
@@ -174,7 +174,7 @@ paths:
   /api/v1/status:
     get:
       operationId: status
-      summary: Show how much of each limit is used, and who keeps the log.
+      summary: Show resource usage against each limit, and what pins log segments.
       responses:
         '200':
           description: Done.
@@ -221,7 +221,7 @@ paths:
         in: query
         required: false
         schema:
-          description: The check; all if not given.
+          description: 'Name of the health check. Default: all.'
           type: string
           enum:
           - ready
@@ -237,7 +237,7 @@ paths:
   /api/v1/history:
     get:
       operationId: history
-      summary: Show the rates of the last hour; of a destination, since they were first asked for.
+      summary: Show the message rates of the last hour. Sampling of a destination starts with the first request for it.
       responses:
         '200':
           description: Done.
@@ -274,7 +274,7 @@ paths:
   /api/v1/settings:
     get:
       operationId: settings
-      summary: List the settings that the broker runs with, and where each comes from.
+      summary: List the effective settings and their sources.
       responses:
         '200':
           description: Done.
@@ -305,12 +305,12 @@ paths:
         in: query
         required: false
         schema:
-          description: In a cluster, ask the leader in place of this broker.
+          description: In a cluster, ask the leader instead of this broker.
           type: boolean
   /api/v1/reload:
     post:
       operationId: reload
-      summary: Read the configuration again, check all of it, and say what needs a restart.
+      summary: Reload and validate the configuration, and list the changes that need a restart.
       responses:
         '200':
           description: Done.
@@ -365,7 +365,7 @@ paths:
   /api/v1/destination/list:
     get:
       operationId: destination.list
-      summary: List queues and topics with their figures.
+      summary: List queues and topics with their statistics.
       responses:
         '200':
           description: Done.
@@ -412,7 +412,7 @@ paths:
         in: query
         required: false
         schema:
-          description: The order; highest figures first.
+          description: Sort order; numbers descend.
           type: string
           enum:
           - name
@@ -426,14 +426,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -441,7 +441,7 @@ paths:
   /api/v1/destination/show:
     get:
       operationId: destination.show
-      summary: Show the figures and settings of a destination.
+      summary: Show the statistics and settings of a destination.
       responses:
         '200':
           description: Done.
@@ -492,7 +492,7 @@ paths:
   /api/v1/destination/delete:
     post:
       operationId: destination.delete
-      summary: Delete a destination that nobody uses, with its messages.
+      summary: Delete an unused destination and its messages.
       responses:
         '200':
           description: Done.
@@ -518,12 +518,12 @@ paths:
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/destination/pause:
     post:
       operationId: destination.pause
-      summary: Stop delivery to its consumers; senders go on.
+      summary: Pause delivery to consumers; producers can still send.
       responses:
         '200':
           description: Done.
@@ -551,7 +551,7 @@ paths:
   /api/v1/destination/resume:
     post:
       operationId: destination.resume
-      summary: Let its consumers receive again.
+      summary: Resume delivery to consumers.
       responses:
         '200':
           description: Done.
@@ -579,7 +579,7 @@ paths:
   /api/v1/destination/set:
     post:
       operationId: destination.set
-      summary: Set something; it holds from the next message on, and after restarts.
+      summary: Change a destination setting at run time. It applies from the next message and survives restarts.
       responses:
         '200':
           description: Done.
@@ -603,7 +603,8 @@ paths:
               - value
               properties:
                 destination:
-                  description: A name or a pattern such as queue://orders.>, with * for one word and > for the rest.
+                  description: 'A name or a pattern such as queue://orders.>, where * matches one word, > one or more, and # zero or
+                    more.'
                   type: string
                   maxLength: 8192
                 setting:
@@ -617,7 +618,7 @@ paths:
   /api/v1/destination/unset:
     post:
       operationId: destination.unset
-      summary: Take back what was set at run time.
+      summary: Remove a run-time setting.
       responses:
         '200':
           description: Done.
@@ -639,17 +640,18 @@ paths:
               - destination
               properties:
                 destination:
-                  description: A name or a pattern such as queue://orders.>, with * for one word and > for the rest.
+                  description: 'A name or a pattern such as queue://orders.>, where * matches one word, > one or more, and # zero or
+                    more.'
                   type: string
                   maxLength: 8192
                 setting:
-                  description: The setting; all if not given.
+                  description: 'The setting. Default: all.'
                   type: string
                   maxLength: 100
   /api/v1/destination/settings:
     get:
       operationId: destination.settings
-      summary: List what was set at run time, or all settings for one name.
+      summary: List the run-time settings, or the effective settings of one destination.
       responses:
         '200':
           description: Done.
@@ -687,14 +689,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -740,14 +742,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -797,7 +799,7 @@ paths:
                   description: Close the connections of its consumers; without this, consumers prevent the seek.
                   type: boolean
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/message/browse:
     get:
@@ -867,7 +869,7 @@ paths:
         in: query
         required: false
         schema:
-          description: Only messages that were taken out of this destination.
+          description: Only messages with this original destination.
           type: string
           maxLength: 8192
       - name: about
@@ -908,21 +910,21 @@ paths:
         in: query
         required: false
         schema:
-          description: Only messages sent at this time or later.
+          description: 'Only messages sent at this time or later: a date, a time, or a duration ago such as 10min.'
           type: string
           format: date-time
       - name: after
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -974,7 +976,7 @@ paths:
         in: query
         required: true
         schema:
-          description: One message, by the place that browse shows.
+          description: 'One message, by its position: the ''place'' that browse shows.'
           type: string
           maxLength: 8192
       - name: id
@@ -1031,7 +1033,7 @@ paths:
         in: query
         required: true
         schema:
-          description: One message, by the place that browse shows.
+          description: 'One message, by its position: the ''place'' that browse shows.'
           type: string
           maxLength: 8192
       - name: id
@@ -1149,13 +1151,13 @@ paths:
                   description: Use the retained messages, consumed or not, instead of the pending ones.
                   type: boolean
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 50000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/message/delete:
     post:
@@ -1201,7 +1203,7 @@ paths:
                   type: string
                   maxLength: 8192
                 origin:
-                  description: Only messages that were taken out of this destination.
+                  description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
                 about:
@@ -1221,7 +1223,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: One message, by the place that browse shows.
+                  description: 'One message, by its position: the ''place'' that browse shows.'
                   type: string
                   maxLength: 8192
                 id:
@@ -1229,13 +1231,13 @@ paths:
                   type: string
                   maxLength: 8192
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 50000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/message/move:
     post:
@@ -1267,7 +1269,7 @@ paths:
                   type: string
                   maxLength: 8192
                 target:
-                  description: The queue that they go to; it must exist.
+                  description: The target queue; it must exist.
                   type: string
                   maxLength: 8192
                 subscription:
@@ -1283,7 +1285,7 @@ paths:
                   type: string
                   maxLength: 8192
                 origin:
-                  description: Only messages that were taken out of this destination.
+                  description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
                 about:
@@ -1303,7 +1305,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: One message, by the place that browse shows.
+                  description: 'One message, by its position: the ''place'' that browse shows.'
                   type: string
                   maxLength: 8192
                 id:
@@ -1311,13 +1313,13 @@ paths:
                   type: string
                   maxLength: 8192
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 2000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/message/copy:
     post:
@@ -1349,7 +1351,7 @@ paths:
                   type: string
                   maxLength: 8192
                 target:
-                  description: The queue that they go to; it must exist.
+                  description: The target queue; it must exist.
                   type: string
                   maxLength: 8192
                 subscription:
@@ -1368,7 +1370,7 @@ paths:
                   type: string
                   maxLength: 8192
                 origin:
-                  description: Only messages that were taken out of this destination.
+                  description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
                 about:
@@ -1388,7 +1390,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: One message, by the place that browse shows.
+                  description: 'One message, by its position: the ''place'' that browse shows.'
                   type: string
                   maxLength: 8192
                 id:
@@ -1396,18 +1398,18 @@ paths:
                   type: string
                   maxLength: 8192
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 2000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/message/redrive:
     post:
       operationId: message.redrive
-      summary: Bring dead letters back to the queue or subscription that gave them up.
+      summary: Redrive dead letters to their original queue or subscription.
       responses:
         '200':
           description: Done.
@@ -1437,7 +1439,7 @@ paths:
                   type: string
                   maxLength: 8192
                 origin:
-                  description: Only messages that were taken out of this destination.
+                  description: Only messages with this original destination.
                   type: string
                   maxLength: 8192
                 about:
@@ -1457,7 +1459,7 @@ paths:
                   type: string
                   format: date-time
                 place:
-                  description: One message, by the place that browse shows.
+                  description: 'One message, by its position: the ''place'' that browse shows.'
                   type: string
                   maxLength: 8192
                 id:
@@ -1465,13 +1467,13 @@ paths:
                   type: string
                   maxLength: 8192
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 2000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/job/list:
     get:
@@ -1506,7 +1508,7 @@ paths:
   /api/v1/job/show:
     get:
       operationId: job.show
-      summary: Show how far a job has come; of another user, this needs the role viewer.
+      summary: Show the progress of a job. Another user's job requires the role viewer.
       responses:
         '200':
           description: Done.
@@ -1523,7 +1525,7 @@ paths:
         in: query
         required: true
         schema:
-          description: The number of the job.
+          description: The job ID.
           type: integer
           minimum: 1
           maximum: 999999999999
@@ -1531,7 +1533,7 @@ paths:
         in: query
         required: false
         schema:
-          description: Seconds to wait for its end.
+          description: Seconds to wait for the job to finish.
           type: integer
           minimum: 0
           maximum: 10
@@ -1539,7 +1541,7 @@ paths:
   /api/v1/job/cancel:
     post:
       operationId: job.cancel
-      summary: End a job; of another user, this needs the role operator.
+      summary: Cancel a job. Another user's job requires the role operator.
       responses:
         '200':
           description: Done.
@@ -1561,14 +1563,14 @@ paths:
               - id
               properties:
                 id:
-                  description: The number of the job.
+                  description: The job ID.
                   type: integer
                   minimum: 1
                   maximum: 999999999999
   /api/v1/subscription/list:
     get:
       operationId: subscription.list
-      summary: List subscriptions of topics, the one that lags most first.
+      summary: List topic subscriptions, highest lag first.
       responses:
         '200':
           description: Done.
@@ -1606,14 +1608,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -1651,12 +1653,12 @@ paths:
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/consumer/list:
     get:
       operationId: consumer.list
-      summary: List consumers with what each holds.
+      summary: List consumers with their unacknowledged message counts.
       responses:
         '200':
           description: Done.
@@ -1702,14 +1704,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -1755,14 +1757,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -1787,14 +1789,14 @@ paths:
         in: query
         required: true
         schema:
-          description: The number of the connection.
+          description: The connection ID.
           type: integer
           minimum: 1
           maximum: 999999999999
   /api/v1/connection/close:
     post:
       operationId: connection.close
-      summary: Close a connection; what it holds is delivered again.
+      summary: Close a connection; its unacknowledged messages are redelivered.
       responses:
         '200':
           description: Done.
@@ -1816,17 +1818,17 @@ paths:
               - id
               properties:
                 id:
-                  description: The number of the connection.
+                  description: The connection ID.
                   type: integer
                   minimum: 1
                   maximum: 999999999999
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/schedule/list:
     get:
       operationId: schedule.list
-      summary: List messages whose delivery time has not come, the earliest first.
+      summary: List scheduled messages, earliest first.
       responses:
         '200':
           description: Done.
@@ -1878,14 +1880,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -1930,18 +1932,18 @@ paths:
                   type: string
                   format: date-time
                 rate:
-                  description: Messages per second at most.
+                  description: Rate limit, in messages per second.
                   type: integer
                   minimum: 1
                   maximum: 1000000
                   default: 50000
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/schedule/move:
     post:
       operationId: schedule.move
-      summary: Give a delayed message another delivery time.
+      summary: Reschedule a delayed message.
       responses:
         '200':
           description: Done.
@@ -1968,13 +1970,13 @@ paths:
                   type: string
                   maxLength: 8192
                 due:
-                  description: The new delivery time, such as 2030-01-31T08:00:00Z.
+                  description: The new delivery time, such as 2030-01-31T08:00:00Z, or a delay such as 10min.
                   type: string
                   format: date-time
   /api/v1/transactions/list:
     get:
       operationId: transactions.list
-      summary: List prepared XA branches and undecided half messages.
+      summary: List prepared (in-doubt) XA branches and pending transactional (half) messages.
       responses:
         '200':
           description: Done.
@@ -2005,14 +2007,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -2020,7 +2022,7 @@ paths:
   /api/v1/transactions/commit:
     post:
       operationId: transactions.commit
-      summary: Commit in place of a transaction manager or sender that will not return.
+      summary: Commit manually (heuristically), when the transaction manager or producer will not return.
       responses:
         '200':
           description: Done.
@@ -2042,16 +2044,16 @@ paths:
               - id
               properties:
                 id:
-                  description: The branch or half message, as list shows it.
+                  description: The branch or transactional message, as list shows it.
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/transactions/rollback:
     post:
       operationId: transactions.rollback
-      summary: Roll back in place of a transaction manager or sender that will not return.
+      summary: Roll back manually (heuristically), when the transaction manager or producer will not return.
       responses:
         '200':
           description: Done.
@@ -2073,16 +2075,16 @@ paths:
               - id
               properties:
                 id:
-                  description: The branch or half message, as list shows it.
+                  description: The branch or transactional message, as list shows it.
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/transactions/forget:
     post:
       operationId: transactions.forget
-      summary: Forget a branch that was decided by hand.
+      summary: Forget a heuristically completed XA branch.
       responses:
         '200':
           description: Done.
@@ -2104,16 +2106,16 @@ paths:
               - id
               properties:
                 id:
-                  description: The branch or half message, as list shows it.
+                  description: The branch or transactional message, as list shows it.
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/keys/list:
     get:
       operationId: keys.list
-      summary: List the keys (JMSXGroupID) that consumers hold or that wait after a failure.
+      summary: List the message groups (JMSXGroupID) that are assigned to consumers or blocked after a failure.
       responses:
         '200':
           description: Done.
@@ -2158,14 +2160,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -2173,7 +2175,7 @@ paths:
   /api/v1/keys/retry:
     post:
       operationId: keys.retry
-      summary: Try the first message of a waiting key again now.
+      summary: Redeliver the first message of a blocked message group now.
       responses:
         '200':
           description: Done.
@@ -2210,7 +2212,7 @@ paths:
   /api/v1/keys/deadletter:
     post:
       operationId: keys.deadletter
-      summary: Give up the first message of a waiting key, so that the key goes on.
+      summary: Dead-letter the first message of a blocked message group, so that the group continues.
       responses:
         '200':
           description: Done.
@@ -2247,7 +2249,7 @@ paths:
   /api/v1/whoami:
     get:
       operationId: whoami
-      summary: Show who you are, and what your role allows.
+      summary: Show the current user and the operations that the user's role allows.
       responses:
         '200':
           description: Done.
@@ -2263,7 +2265,7 @@ paths:
   /api/v1/console:
     post:
       operationId: console
-      summary: Make a ticket that logs you in once, within 60 seconds.
+      summary: Create a one-time console login ticket, valid for 60 seconds.
       responses:
         '200':
           description: Done.
@@ -2317,14 +2319,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -2332,7 +2334,7 @@ paths:
   /api/v1/user/set:
     post:
       operationId: user.set
-      summary: Add a user, or change what is given of one.
+      summary: Add a user, or update the given fields of an existing one.
       responses:
         '200':
           description: Done.
@@ -2362,17 +2364,17 @@ paths:
                   type: string
                   maxLength: 1024
                 roles:
-                  description: All roles that the user is to have.
+                  description: Replaces the user's roles.
                   type: array
                   maxItems: 250
                   items:
                     type: string
                 limits:
-                  description: Limits to change, such as connections; 0 removes one.
+                  description: Quotas to change, such as connections; 0 removes one.
                   type: object
                   maxProperties: 250
                 onlyNew:
-                  description: Refuse to change a user who exists.
+                  description: Fail if the user already exists.
                   type: boolean
   /api/v1/user/remove:
     post:
@@ -2403,7 +2405,7 @@ paths:
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/role/list:
     get:
@@ -2439,14 +2441,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -2508,7 +2510,7 @@ paths:
                   type: string
                   maxLength: 8192
                 dryRun:
-                  description: Only say what would happen.
+                  description: Show what would happen without changing anything.
                   type: boolean
   /api/v1/permission/list:
     get:
@@ -2544,14 +2546,14 @@ paths:
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500
@@ -2559,7 +2561,7 @@ paths:
   /api/v1/permission/grant:
     post:
       operationId: permission.grant
-      summary: Give a role permissions on destinations.
+      summary: Grant a role permissions on destinations.
       responses:
         '200':
           description: Done.
@@ -2597,7 +2599,7 @@ paths:
   /api/v1/permission/revoke:
     post:
       operationId: permission.revoke
-      summary: Take permissions away from a role.
+      summary: Revoke permissions from a role.
       responses:
         '200':
           description: Done.
@@ -2635,7 +2637,7 @@ paths:
   /api/v1/permission/test:
     get:
       operationId: permission.test
-      summary: Say whether a user may do something, and which rule decides.
+      summary: Check whether a user has a permission, and show the matching rule.
       responses:
         '200':
           description: Done.
@@ -2659,7 +2661,7 @@ paths:
         in: query
         required: true
         schema:
-          description: What the user wants to do.
+          description: The permission to test.
           type: string
           enum:
           - send
@@ -2684,7 +2686,7 @@ paths:
   /api/v1/audit:
     get:
       operationId: audit
-      summary: List the events of this broker's audit file, the newest first.
+      summary: List this broker's audit log, newest first.
       responses:
         '200':
           description: Done.
@@ -2722,20 +2724,20 @@ paths:
         in: query
         required: false
         schema:
-          description: In a cluster, ask the leader in place of this broker.
+          description: In a cluster, ask the leader instead of this broker.
           type: boolean
       - name: after
         in: query
         required: false
         schema:
-          description: 'Where to go on: ''next'' of the page before.'
+          description: 'Page cursor: the ''next'' value of the previous page.'
           type: string
           maxLength: 8192
       - name: limit
         in: query
         required: false
         schema:
-          description: Items on a page at most.
+          description: Maximum items per page.
           type: integer
           minimum: 1
           maximum: 500

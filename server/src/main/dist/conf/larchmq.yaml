@@ -1,295 +1,291 @@
-# LarchMQ configuration. Every setting stands here with its default, commented out: remove the "# "
-# in front of a line to change it. The command line (--set key=value) beats the environment
-# (LARCHMQ_SET_NETWORK_PORT=5681), which beats this file. `larchmq config` shows what is in effect
-# and where it came from. Sizes have a unit (B, KiB, MiB, GiB, TiB), durations too (ms, s, min, h, d).
+# LarchMQ configuration. Every setting is listed with its default; remove the leading "# " to change it.
+# The command line (--set key=value) overrides the environment (LARCHMQ_SET_NETWORK_PORT=5690), which
+# overrides this file. `larchmq config` validates the result and shows the source of each value.
+# Sizes and durations need a unit (16MiB, 30s, 5min). ${NAME} is replaced by an environment variable.
 
 network:
-  ## Address to listen on. One that other machines reach needs tls.certificate and
-  ## security.anonymous: false; they connect to network.tlsPort then, and network.port stays on
-  ## 127.0.0.1.
+  ## Bind address. A non-loopback address requires tls.certificate and security.anonymous: false;
+  ## remote clients then connect to network.tlsPort, and network.port stays on 127.0.0.1.
   # host: 127.0.0.1
 
-  ## TCP port to listen on; 0 takes any free one.
+  ## TCP port to listen on; 0 picks a free port.
   # port: 5680
 
-  ## TCP port for clients with TLS, when tls.certificate is set. auto: takes network.port plus 3, or
-  ## any free one if that is 0.
+  ## TLS port for clients, when tls.certificate is set. auto: network.port + 3, or any free port if
+  ## that is 0.
   # tlsPort: auto
 
-  ## Whether other machines may connect without TLS, and without a login if security.anonymous is
-  ## true. Only for a network in which you trust everybody.
+  ## Allows remote connections without TLS, and without authentication if security.anonymous is true.
+  ## For trusted networks only.
   # insecure: false
 
-  ## Event loops that serve connections; the first of them also runs the shard.
+  ## Number of event loop threads that serve connections; the first also runs the shard.
   # ioThreads: 1
 
-  ## Whether event loops stay awake for up to 50 microseconds while requests follow each other
-  ## closely. Blocking sends are faster then, and take more processor time.
+  ## Busy-polls for up to 50 microseconds while requests arrive in quick succession. Lowers the
+  ## latency of blocking sends at the cost of CPU time.
   # poll: true
 
-  ## Whether deliveries wait for up to 500 microseconds to leave together, while several connections
-  ## get more than 2,000 a second each. That raises the rate of topics and of queues with several
-  ## consumers. On Linux only.
+  ## Batches deliveries for up to 500 microseconds while several connections each receive more than
+  ## 2,000 messages per second. Raises the throughput of topics and of queues with several consumers.
+  ## Linux only.
   # gatherDeliveries: true
 
-  ## Connections at the same time; the next one is refused with an error.
+  ## Maximum concurrent connections; further ones are refused with an error.
   # maxConnections: 10000
 
-  ## A connection that has not logged in by then is closed.
+  ## Time a new connection has to authenticate before it is closed.
   # handshakeTimeout: 10s
 
-  ## Silence after which a client has to give a sign of life; after three of them it is given up. At
-  ## least 100ms; 0 for never.
+  ## Heartbeat interval. The broker disconnects a client after three missed heartbeats. At least
+  ## 100ms; 0 disables heartbeats.
   # heartbeat: 30s
 
-  ## Unconfirmed bytes of messages one connection may have under way.
+  ## Producer flow control: maximum unconfirmed message bytes in flight per connection.
   # sendWindow: 8MiB
 
-  ## How clients that ask for it may compress the bodies of messages they send; none: they send them
-  ## as they are. Whoever receives such messages needs the library.
+  ## Compression algorithms that producers may use for message bodies; with none they send
+  ## uncompressed. Consumers need the matching library.
   # compression: lz4,zstd
 
 tls:
-  ## File of the broker's certificate and those that it is signed with, in PEM or PKCS12; a relative
-  ## name is one in the data directory, as for the other files of TLS. A file that is replaced counts
-  ## for new connections within 10 s. none: has none, and so no TLS.
+  ## The broker's certificate chain, leaf first: PEM, DER, PKCS#7, PKCS12 or JKS. Relative paths of
+  ## TLS files are resolved against the data directory. A replaced file applies to new connections
+  ## within 10 s. none: TLS is off.
   # certificate: none
 
-  ## File of the certificate's private key: PKCS#8 in PEM, also encrypted. auto: looks for it in the
-  ## file of the certificate.
+  ## Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted. auto: read from
+  ## the certificate file.
   # key: auto
 
-  ## File with the password of an encrypted key. none: has none.
+  ## File that contains the password of an encrypted key or key store, in UTF-8. none: no password.
   # keyPasswordFile: none
 
-  ## File of the certificates that those of clients and of other brokers must be, or be signed with.
-  ## none: trusts none.
+  ## Trust store: the CA or peer certificates that verify clients and other brokers, in any format of
+  ## tls.certificate. none: no peer certificates are accepted.
   # trust: none
 
   ## File that contains the password of a PKCS12 or JKS trust store. none: no password.
   # trustPasswordFile: none
 
-  ## Whether clients show a certificate. One that is shown must be trusted.
+  ## Mutual TLS: whether client certificates are requested or required. A presented certificate must
+  ## be trusted.
   # clientCertificates: no
 
-  ## Whether an address has to wait whose handshakes lead to no login. Switch it off behind a load
-  ## balancer that hides the addresses of clients and has limits of its own.
+  ## Throttles TLS handshakes from addresses whose connections fail to authenticate. Disable it
+  ## behind a load balancer that hides client addresses and has its own rate limits.
   # paceHandshakes: true
 
-  ## Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that
-  ## user, without a password. none: has every client log in with a password.
+  ## Certificate authentication: a pattern such as CN=${user},O=Example that maps a client
+  ## certificate's subject to a user. none: clients authenticate with passwords.
   # userFromSubject: none
 
 store:
-  ## When a persistent message is confirmed: sync after fdatasync, so that it survives a loss of
-  ## power; async from the page cache, so that it survives the death of the process only.
+  ## Durability of a confirmed persistent message: sync confirms after fsync (fdatasync) and survives
+  ## power loss; async confirms from the page cache and survives only a process crash.
   # flush: sync
 
-  ## With store.flush async: longest time until what was written is flushed; in a cluster up to 1s.
+  ## With store.flush async: maximum time between a write and its fsync; in a cluster up to 1s.
   # flushInterval: 100ms
 
-  ## Size of one commit log file. Up to 16MiB of it are written ahead, so that a full disk shows
-  ## early. auto: chooses by the size of the file system.
+  ## Size of a commit log segment. Up to 16MiB are preallocated, to detect a full disk early. auto:
+  ## based on the size of the file system.
   # segmentSize: auto
 
-  ## Newest part of the log kept in direct memory (outside the Java heap), for consumers that keep
-  ## up.
+  ## Size of the log tail cache in direct (off-heap) memory, which serves consumers that keep up.
   # tailMemory: 32MiB
 
-  ## Free disk space below which messages are refused; consumers go on, and sending resumes by
-  ## itself. auto: or 0 is a twentieth of the file system, at most 512MiB.
+  ## Free disk space below which sends are refused. Consumers continue, and sending resumes
+  ## automatically. auto: 5% of the file system, at most 512MiB (0 means the same).
   # reserved: auto
 
-  ## Time between checkpoints, when there is something new. Shorter ones make a restart faster.
+  ## Interval between checkpoints while there are new entries. A shorter interval speeds up recovery.
   # checkpointInterval: 10s
 
-  ## Log written since the last checkpoint that asks for one at once. Four segments do so too.
+  ## Log growth that triggers an immediate checkpoint. Four new segments also trigger one.
   # checkpointLog: 128MiB
 
-  ## Bytes per second at which, after a start, the whole store is read in the background and checked
-  ## for damage; a disk that is busy or slow is read more slowly. 0 never reads it.
+  ## Bytes per second for the background scrub that checks the whole store for corruption after
+  ## startup. It slows down on a busy disk. 0 disables it.
   # scrubRate: 128MiB
 
   ## Maximum size of the retained messages of all destinations; the largest are trimmed first. They
-  ## take up to twice as much disk space, and are trimmed earlier when a disk fills up. auto: or 0 is
-  ## a quarter of the file system.
+  ## take up to twice as much disk space, and are trimmed earlier when a disk fills up. auto: a
+  ## quarter of the file system (0 means the same).
   # retentionMax: auto
 
   ## Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24
-  ## bytes of heap for each. auto: is one per 40 bytes of heap, at most 50 million.
+  ## bytes of heap for each. auto: one per 40 bytes of heap, at most 50 million.
   # retentionMaxMessages: auto
 
 limits:
-  ## Encoded size of one message, headers and properties included. Large bodies go in parts and are
-  ## never in memory as a whole.
+  ## Maximum encoded message size, including headers and properties. Large bodies are streamed in
+  ## chunks and never held in broker memory as a whole.
   # maxMessage: 100MiB
 
-  ## Encoded size of all messages of one transaction. All transactions that are not decided may
-  ## together have ten times as much, those of one user five times, those of one connection twice.
+  ## Maximum encoded size of the messages in one transaction. Open transactions may total twice this
+  ## per connection, five times per user and ten times per broker.
   # maxTransaction: 256MiB
 
-  ## Sends of one transaction. All transactions that are not decided may together have sent ten times
-  ## as many messages, those of one user five times, those of one connection twice.
+  ## Maximum sends in one transaction. Open transactions may total twice this per connection, five
+  ## times per user and ten times per broker.
   # maxTransactionMessages: 100000
 
-  ## Non-persistent messages kept in memory, a quarter of it for one priority of a queue or topic;
-  ## beyond it they go through the log. auto: takes a quarter of the Java heap, at least 16MiB.
+  ## Memory for non-persistent messages; one priority of a destination may use a quarter. Beyond it,
+  ## messages spill to the log. auto: a quarter of the Java heap, at least 16MiB.
   # memoryBudget: auto
 
-  ## Queues and topics together.
+  ## Maximum number of queues and topics.
   # maxDestinations: 100000
 
-  ## Consumers one connection may have open.
+  ## Maximum open consumers per connection.
   # maxConsumersPerConnection: 10000
 
-  ## Messages one consumer may hold without acknowledging them; then it gets no more.
+  ## Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.
   # maxUnsettledPerConsumer: 100000
 
 redelivery:
-  ## Attempts to deliver a message, after which it goes to the dead-letter queue.
+  ## Maximum delivery attempts before a message is moved to the dead-letter queue.
   # maxDeliveries: 10
 
-  ## Delays before the first redelivery, the second and so on, with commas between them; the last one
+  ## Redelivery back-off: the delays before the first redelivery, the second and so on. The last one
   ## repeats.
   # delays: 0, 0, 1s, 5s, 15s, 30s, 1min
 
-  ## Name of the queue for messages whose attempts are used up.
+  ## Dead-letter queue for messages that exhaust their delivery attempts.
   # deadLetterQueue: DLQ
 
 expiry:
-  ## Name of the queue for expired messages; none: they are dropped.
+  ## Queue for expired messages; none: they are discarded.
   # queue: none
 
 schedule:
-  ## Messages that may wait for their delivery time; the next one is refused with an error. Each
-  ## takes 13 bytes of memory. Beyond it a tenth more is kept for destinations that have less than a
-  ## thousandth of it.
+  ## Maximum number of scheduled (delayed) messages; further ones are refused with an error. Each
+  ## uses 13 bytes of memory. An extra 10% is reserved for destinations that use less than 0.1% of
+  ## the limit.
   # max: 10000000
 
 transactional:
-  ## Half messages: time after which somebody is asked how the local transaction has ended; it
-  ## doubles with each answer that does not decide.
+  ## Delay before the first check-back for a transactional (half) message; it doubles after each
+  ## inconclusive answer.
   # checkAfter: 10s
 
-  ## How long a local transaction may run before its sender is asked, too, while the sender's
-  ## connection lives.
+  ## How long the local transaction of a connected producer may run before that producer gets
+  ## check-backs too.
   # executeTimeout: 2min
 
-  ## Answers that did not decide a half message, after which transactional.undecided does.
+  ## Inconclusive check-backs after which transactional.undecided applies.
   # maxChecks: 20
 
-  ## What becomes of a half message that nobody could decide: deadLetter sends it to the dead-letter
-  ## queue, keep leaves it to an operator, rollback forgets it.
+  ## Action for a transactional message whose outcome stays unknown: deadLetter moves it to the
+  ## dead-letter queue, keep leaves it to an operator, rollback discards it.
   # undecided: deadLetter
 
-  ## Half messages that may wait for a decision; the next one is refused with an error. Beyond it a
-  ## tenth more is kept for destinations that have less than a thousandth of it.
+  ## Maximum number of pending transactional messages; further ones are refused with an error. An
+  ## extra 10% is reserved for destinations that use less than 0.1% of the limit.
   # max: 1000000
 
 cluster:
-  ## Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is
-  ## begun and joined stands in docs/operate/cluster.md. none: is for a broker that stands alone.
+  ## Name of the high-availability cluster, the same on all members. See docs/operate/cluster.md.
+  ## none: the broker is standalone.
   # name: none
 
-  ## Addresses of brokers of the cluster, as host:port with commas between them: where this one asks
-  ## for the others. none: names none.
+  ## Seed brokers, as HOST:PORT, through which this broker discovers the cluster. none: no seeds.
   # seeds: none
 
-  ## TCP port for the other brokers of the cluster, on the address network.host; 0 takes any free
-  ## one. auto: takes network.port plus 2, or any free one if that is 0.
+  ## Replication port, bound to network.host; 0 picks a free port. auto: network.port + 2, or any
+  ## free port if that is 0.
   # port: auto
 
-  ## HOST or HOST:PORT where the other brokers reach this one. Needed when network.host is 0.0.0.0.
-  ## auto: takes network.host.
+  ## HOST or HOST:PORT advertised to the other brokers. Required when network.host is 0.0.0.0. auto:
+  ## network.host.
   # advertise: auto
 
-  ## HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for
-  ## TLS. auto: takes the host of cluster.advertise.
+  ## HOST or HOST:PORT to which clients are redirected when this broker is the leader; with TLS, use
+  ## the TLS port. auto: the host of cluster.advertise.
   # advertiseToClients: auto
 
-  ## Host names and addresses, with commas between them, of which the certificate of a broker or of a
-  ## cluster command needs one; *.example.com stands for one label. auto: asks for exactly the names
-  ## of this broker's own certificate.
+  ## Allowed host names and addresses: the certificate of a broker or cluster command must contain
+  ## one of them. In *.example.com, * matches one label. auto: exactly the names in this broker's own
+  ## certificate.
   # members: auto
 
-  ## TCP port on which JGroups finds and watches the other brokers. auto: takes network.port plus 4,
-  ## or any free one if that is 0.
+  ## JGroups port for discovery and failure detection. auto: network.port + 4, or any free port if
+  ## that is 0.
   # groupPort: auto
 
-  ## How brokers are found beside cluster.seeds: seeds for no other way, dns:NAME for the addresses
-  ## of a name, or the JDBC URL of a database whose driver is in lib/.
+  ## Discovery in addition to cluster.seeds: seeds (nothing else), dns:NAME, or the JDBC URL of a
+  ## database whose driver is in lib/.
   # discovery: seeds
 
-  ## User of the database of cluster.discovery. none: has none.
+  ## Database user for JDBC discovery. none: no user.
   # discoveryUser: none
 
-  ## File with the password of that user. none: has none.
+  ## File that contains the database password for JDBC discovery. none: no password.
   # discoveryPasswordFile: none
 
-  ## How many brokers have the log and decide together what is committed: 1, 3 or 5. Brokers become
-  ## replicas by themselves until there are so many; further ones only copy the log.
+  ## Replication factor: the number of voting replicas, 1, 3 or 5. Joining brokers become voters
+  ## until it is reached; further ones are non-voting learners.
   # replicas: 3
 
-  ## Files of the commit log that are kept for a replica that is behind; one that lacks more begins
-  ## anew.
+  ## Commit log segments retained for a lagging replica; one that lags further resyncs from scratch.
   # keepForReplicas: 8
 
-  ## Bytes per second that a leader sends a replica that is far behind, beyond what clients add to
-  ## the log. There is no limit with 0, or while clients wait for that replica.
+  ## Replication throttle for a replica that is catching up, in bytes per second on top of new
+  ## writes. Unlimited with 0, or while commits wait for that replica.
   # catchUpRate: 128MiB
 
 destinations:
-  ## Whether a queue or topic that a client names for the first time is created; otherwise the client
-  ## gets an InvalidDestinationException.
+  ## Auto-creates queues and topics on first use; if false, the client gets an
+  ## InvalidDestinationException.
   # createOnFirstUse: true
 
 security:
-  ## Whether clients that give no user name are let in. Clients that give one always need its
-  ## password.
+  ## Allows anonymous access. A client that sends a user name is always authenticated.
   # anonymous: true
 
-  ## File of users, roles and permissions; a relative name is one in the data directory. A change is
-  ## in force within a second. A cluster reads it once, and then keeps them in its log. auto: takes
-  ## users.yaml in the data directory.
+  ## File of users, roles and permissions, relative to the data directory. Changes take effect within
+  ## a second. A cluster imports it once, and then keeps them in its replicated log. auto: users.yaml
+  ## in the data directory.
   # usersFile: auto
 
-  ## How messaging clients may prove their passwords. PLAIN sends the password, and is taken only
+  ## Authentication mechanisms for messaging clients. PLAIN sends the password, and is accepted only
   ## over TLS or loopback.
   # mechanisms: SCRAM-SHA-256,PLAIN
 
-  ## File that records logins, refusals, changes and looks at messages; a relative name is one in the
-  ## data directory.
+  ## Audit log of logins, denied requests, changes and message inspection, relative to the data
+  ## directory.
   # auditFile: audit.jsonl
 
-  ## Size of the audit file and its seven predecessors together.
+  ## Total size of the audit log and its seven rotated files.
   # auditSize: 64MiB
 
 admin:
-  ## Address for the HTTP API, health, metrics and the web console. One that other machines reach
-  ## needs admin.tls.
+  ## Bind address of the HTTP API, health checks, metrics and web console. A non-loopback address
+  ## requires admin.tls.
   # host: 127.0.0.1
 
-  ## TCP port for them; 0 takes any free one. With off there is none, and commands cannot ask the
-  ## running broker. auto: takes 5681 if network.port is 5680 and 5681 is free, otherwise any free
-  ## one.
+  ## Admin port; 0 picks a free port. off disables it, and with it the commands that query a running
+  ## broker. auto: 5681 if network.port is 5680 and 5681 is free, otherwise any free port.
   # port: auto
 
-  ## Whether admin.port speaks HTTPS, with tls.certificate. auto: is true if tls.certificate is set
-  ## and other machines reach admin.host.
+  ## Whether admin.port uses HTTPS, with tls.certificate. auto: true if tls.certificate is set and
+  ## admin.host is not a loopback address.
   # tls: auto
 
 checks:
-  ## The check dead-letters warns when there are more.
+  ## The dead-letters health check warns above this number of dead letters.
   # deadLetters: 0
 
-  ## The check lag warns when a queue or subscription has more unsettled messages.
+  ## The lag health check warns when the backlog of a queue or subscription exceeds this number of
+  ## messages.
   # lag: 100000
 
-  ## The check oldest warns when a message has waited for longer.
+  ## The oldest health check warns when a pending message is older than this.
   # oldest: 1h
 
-## Settings of some destinations. In a name '*' stands for one word between dots, '>' for all that
-## follow. `larchmq destination settings` says what counts.
+## Per-destination settings. In a pattern, '*' matches one word, '>' one or more, and '#' zero or more.
+## `larchmq destination settings` shows the effective values.
 # destinations.rules:
 #   "queue://orders.>":
 #     redelivery.delays: 0, 0, 1s, 5s, 15s, 30s, 1min

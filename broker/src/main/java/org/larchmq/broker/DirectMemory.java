@@ -25,10 +25,9 @@ final class DirectMemory {
     static long shareOfClients(long most, long tail) throws BrokerStartException {
         long share = Math.min(LARGEST_SHARE, (most - tail) / SHARES);
         if (share >= SMALLEST_SHARE) return share;
-        String text =
-                "the memory outside of the heap is %s: -XX:MaxDirectMemorySize is %d bytes, the newest part of the log"
-                        + " takes %d of it (store.tailMemory), and clients need at least %d. Remedy: raise the one or lower the"
-                        + " other";
+        String text = "direct memory is %s: -XX:MaxDirectMemorySize is %d bytes, the log tail cache uses %d"
+                + " (store.tailMemory), and clients need at least %d. Remedy: raise -XX:MaxDirectMemorySize or"
+                + " lower store.tailMemory";
         long need = FEWEST_SHARES * SMALLEST_SHARE;
         if (most - tail < need) throw new BrokerStartException(text.formatted("too small", most, tail, need), null);
         LOG.warn("LMQ207 {}", text.formatted("short", most, tail, SHARES * SMALLEST_SHARE));

@@ -42,16 +42,17 @@ final class LimitWarnings {
         if (now == disk) return;
         disk = now;
         String figures = mebibytes(usableBytes) + " of the data directory's disk are free, " + mebibytes(reservedBytes)
-                + " are kept free (store.reserved)";
+                + " are reserved (store.reserved)";
         warn.accept(
                 switch (now) {
                     case REFUSING ->
-                        "The disk is at its high-water mark: messages are refused, acknowledgements are taken; "
-                                + figures + ". Free space, or let consumers drain queues: sending resumes by itself";
+                        "The disk is at its high-water mark: messages are refused, acknowledgements are still accepted; "
+                                + figures
+                                + ". Free space, or let consumers drain queues: sending resumes automatically";
                     case SLOWING ->
-                        "The disk is near its high-water mark: senders are slowed; " + figures
+                        "The disk is near its high-water mark: producers are throttled; " + figures
                                 + ". Free space, or let consumers drain queues";
-                    case FAR -> "The disk is away from its high-water mark: senders go on as usual; " + figures;
+                    case FAR -> "The disk is below its high-water mark: producers are no longer throttled; " + figures;
                 });
     }
 
@@ -59,13 +60,13 @@ final class LimitWarnings {
         long percent = limitBytes == 0 ? 0 : 100 * usedBytes / limitBytes;
         if (!memoryIsShort && percent >= MEMORY_HIGH_PERCENT) {
             memoryIsShort = true;
-            warn.accept("The memory for messages that are not in the log is used up: " + mebibytes(usedBytes) + " of "
+            warn.accept("The memory budget for non-persistent messages is exhausted: " + mebibytes(usedBytes) + " of "
                     + mebibytes(limitBytes)
-                    + " (limits.memoryBudget); further ones go through the log. Let consumers drain their queues, or raise"
-                    + " it");
+                    + " (limits.memoryBudget); further messages spill to the log. Let consumers drain their"
+                    + " queues, or raise it");
         } else if (memoryIsShort && percent < MEMORY_LOW_PERCENT) {
             memoryIsShort = false;
-            warn.accept("There is memory for messages that are not in the log again: " + mebibytes(usedBytes) + " of "
+            warn.accept("Non-persistent messages are within their memory budget again: " + mebibytes(usedBytes) + " of "
                     + mebibytes(limitBytes) + " are used (limits.memoryBudget)");
         }
     }

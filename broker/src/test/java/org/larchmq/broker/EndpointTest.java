@@ -130,7 +130,8 @@ class EndpointTest {
     void aWrongPasswordIsRefusedInTheHandshake() throws Exception {
         try (RawClient client = new RawClient(broker.port())) {
             client.hello("", "ann", "wrong");
-            assertThat(client.read().fatal()).startsWith("3 user 'ann' or the password is not accepted");
+            assertThat(client.read().fatal())
+                    .startsWith("3 user 'ann' failed authentication: invalid user name or password");
         }
         try (RawClient client = new RawClient(broker.port())) {
             client.hello("", "ann", "right");

@@ -166,7 +166,7 @@ class HostilePeerTest {
         assertThat(answerTo(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00}))
                 .contains("this is a TLS handshake");
         assertThat(answerTo("AMQP\0\1\0\0".getBytes())).contains("this is an AMQP connection");
-        assertThat(answerTo(new byte[] {0x55, 0x55, 0x55, 0x55})).contains("is the client one of another protocol?");
+        assertThat(answerTo(new byte[] {0x55, 0x55, 0x55, 0x55})).contains("does the client use another protocol?");
     }
 
     private String answerTo(byte[] bytes) throws IOException {

@@ -20,14 +20,14 @@ class LimitWarningsTest {
         warnings.lookAtDisk(1, true, 140 * MIB, 100 * MIB);
         warnings.lookAtDisk(2, true, 120 * MIB, 100 * MIB);
         assertThat(lines).hasSize(1);
-        assertThat(lines.get(0)).contains("senders are slowed", "140 MiB", "100 MiB", "store.reserved");
+        assertThat(lines.get(0)).contains("producers are throttled", "140 MiB", "100 MiB", "store.reserved");
         warnings.lookAtDisk(4, false, 99 * MIB, 100 * MIB);
         warnings.lookAtDisk(4, false, 98 * MIB, 100 * MIB);
         assertThat(lines).hasSize(2);
         assertThat(lines.get(1)).contains("messages are refused", "99 MiB", "Free space");
         warnings.lookAtDisk(0, true, 400 * MIB, 100 * MIB);
         assertThat(lines).hasSize(3);
-        assertThat(lines.get(2)).contains("go on as usual", "400 MiB");
+        assertThat(lines.get(2)).contains("producers are no longer throttled", "400 MiB");
     }
 
     @Test

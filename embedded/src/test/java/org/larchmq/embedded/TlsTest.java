@@ -94,7 +94,7 @@ class TlsTest {
         try (Broker strict = start(ClientCertificates.REQUIRED)) {
             String there = uri("").replace(":" + broker.tlsPort(), ":" + strict.tlsPort());
             connect(there + own);
-            refuses(there, "the broker wants a certificate of the client", "certificate and key");
+            refuses(there, "the broker requires a trusted client certificate", "certificate and key");
         }
     }
 
@@ -103,11 +103,11 @@ class TlsTest {
         String where = "localhost:" + broker.tlsPort();
         refuses("tls://" + where, "certificate is not trusted", "option trust");
         refuses("tls://" + where + "?trust=" + others.certificate(), "certificate is not trusted");
-        refuses(uri("").replace("localhost", "127.0.0.1"), "not valid for '127.0.0.1'", "by a name that");
-        refuses("tcp://" + where, "this port speaks TLS", "tls://");
+        refuses(uri("").replace("localhost", "127.0.0.1"), "not valid for '127.0.0.1'", "with a host name that");
+        refuses("tcp://" + where, "this port requires TLS", "tls://");
         refuses(
                 uri("").replace(":" + broker.tlsPort(), ":" + broker.port()),
-                "this port speaks no TLS",
+                "this port does not use TLS",
                 "network.tlsPort",
                 "tcp://");
         refuses("tls://" + where + "?trust=/none.pem", "/none.pem", "does not exist");

@@ -28,7 +28,7 @@ final class Releases {
     private static String mismatch() {
         String loaded = loaded();
         if (loaded.equals(COMPILED_WITH)) return null;
-        return "the client's jars are of different releases: larchmq-jms-provider is " + COMPILED_WITH
+        return "the client's jars are from different releases: larchmq-jms-provider is " + COMPILED_WITH
                 + ", larchmq-wire is " + loaded + "; put jars of one release on the class path";
     }
 
@@ -41,7 +41,7 @@ final class Releases {
                     (String) release.getField("VERSION").get(null),
                     protocol.getField("VERSION").getInt(null));
         } catch (ReflectiveOperationException | LinkageError e) {
-            return "of another release, which does not say which";
+            return "from another, unknown release";
         }
     }
 

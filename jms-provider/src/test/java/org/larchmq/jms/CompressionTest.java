@@ -413,7 +413,7 @@ class CompressionTest {
             assertThat(consumer.receiveNoWait()).isNull();
             assertThatThrownBy(transacted::commit)
                     .isInstanceOf(jakarta.jms.TransactionRolledBackException.class)
-                    .hasMessageContaining("does not take compressed messages");
+                    .hasMessageContaining("does not accept compressed messages");
             transacted.createProducer(queue).send(transacted.createTextMessage(text(2_000)));
             transacted.commit();
             assertThat(textOf(consumer.receive(20_000))).isEqualTo(text(2_000));
@@ -432,7 +432,7 @@ class CompressionTest {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> ((BytesMessage) damaged).readByte())
                     .isInstanceOf(MessageFormatException.class)
-                    .hasMessageContaining("damaged");
+                    .hasMessageContaining("corrupt");
         }
         session.createProducer(queue).send(session.createTextMessage("goes on"));
         assertThat(textOf(consumer.receive(20_000))).isEqualTo("goes on");

@@ -20,7 +20,7 @@ record ChosenBroker(Lookup lookup, Login own, Login ofAdapter, LarchXAConnection
         if (lookup == null) return own.or(ofAdapter);
         Object found = lookup.find();
         if (found instanceof BrokerReference factory) return own.or(factory.login());
-        throw new NamingException("connectionFactoryLookup=" + lookup + " leads to a "
+        throw new NamingException("connectionFactoryLookup=" + lookup + " resolves to a "
                 + (found == null ? null : found.getClass().getName())
                 + " and not to a connection factory of this resource adapter");
     }

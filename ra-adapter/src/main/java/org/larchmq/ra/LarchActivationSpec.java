@@ -92,7 +92,7 @@ public final class LarchActivationSpec implements ActivationSpec, Serializable {
 
     private static InvalidPropertyException invalid(String property, Object value, String expected) {
         return new InvalidPropertyException(
-                "the activation property " + property + " is " + value + "; expected is " + expected);
+                "the activation property " + property + " is " + value + "; expected " + expected);
     }
 
     private static boolean isEmpty(String text) {

@@ -92,8 +92,7 @@ public final class LarchResourceAdapter implements ResourceAdapter {
                     context.getWorkManager(), context.createTimer(), context.getTransactionSynchronizationRegistry());
         } catch (UnavailableException e) {
             throw new ResourceAdapterInternalException(
-                    "the server has no timer, which the adapter needs to connect again after a loss: " + e.getMessage(),
-                    e);
+                    "the server has no timer, which the adapter needs to reconnect: " + e.getMessage(), e);
         }
     }
 

@@ -173,7 +173,7 @@ class ActivationTest {
     void aWrongPasswordIsLoggedWithTheBeanAndNotShown() throws Exception {
         adapter.setPassword("guessed");
         assertThat(activate(of("jms/in"), hearing))
-                .contains("LMQ702", "TestBeans$Bean", "tries again", "password")
+                .contains("LMQ702", "TestBeans$Bean", "retries", "password")
                 .doesNotContain("guessed");
     }
 

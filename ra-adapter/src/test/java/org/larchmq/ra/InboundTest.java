@@ -661,7 +661,7 @@ class InboundTest {
         try (JMSContext context = broker.connectionFactory().createContext()) {
             var witness = context.createConsumer(context.createQueue("other"));
             access.rules = AccessRules.CLOSED;
-            assertThatThrownBy(() -> witness.receive(SECONDS * 1000)).hasMessageContaining("has ended a consumer");
+            assertThatThrownBy(() -> witness.receive(SECONDS * 1000)).hasMessageContaining("has closed a consumer");
         }
         access.rules = AccessRules.FRESH;
         send("in", 1);

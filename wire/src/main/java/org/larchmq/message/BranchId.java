@@ -35,7 +35,7 @@ public final class BranchId implements Comparable<BranchId> {
      */
     public BranchId(int formatId, byte[] globalId, byte[] qualifier) {
         if (formatId == -1)
-            throw new IllegalArgumentException("a branch id must not have the formatId -1, which stands for no branch");
+            throw new IllegalArgumentException("a branch id must not have the formatId -1, which denotes the null XID");
         if (globalId.length < 1 || globalId.length > MAX_PART_BYTES) {
             throw new IllegalArgumentException(
                     "a global transaction id must have 1 to 64 bytes, not " + globalId.length);

@@ -61,7 +61,7 @@ public enum Compression {
     /** Finds the algorithm of a name. @throws IllegalArgumentException when there is none */
     public static Compression named(String text) {
         for (Compression compression : values()) if (compression.text.equalsIgnoreCase(text)) return compression;
-        throw new IllegalArgumentException("'" + text + "' is not a compression; use lz4 or zstd");
+        throw new IllegalArgumentException("'" + text + "' is not a compression algorithm; use lz4 or zstd");
     }
 
     /** Writes a set as text: {@code lz4,zstd}, or {@code none}. */

@@ -7,8 +7,7 @@ public final class Names {
     /** The longest name of a destination, client, subscription or user, in encoded bytes. */
     public static final int MAX_NAME_BYTES = 1024;
 
-    private static final String HALF_A_CHARACTER =
-            "half of a character (an unpaired surrogate), which cannot be encoded; leave it out";
+    private static final String HALF_A_CHARACTER = "an unpaired surrogate, which cannot be encoded; leave it out";
 
     private Names() {}
 

@@ -41,7 +41,7 @@ final class Pem {
             String label = text.substring(at + BEGIN.length(), labelEnd);
             int bodyAt = labelEnd + DASHES.length();
             int end = text.indexOf(END + label + DASHES, bodyAt);
-            if (end < 0) throw new IllegalArgumentException("has a " + label + " without an end: it was cut off");
+            if (end < 0) throw new IllegalArgumentException("has a truncated " + label + " block");
             String content = text.substring(bodyAt, end);
             Matcher header = DEK_INFO.matcher(content);
             blocks.add(

@@ -49,7 +49,7 @@ public final class SelfSigned {
         Path certificate = directory.resolve("certificate.pem");
         Path key = directory.resolve("key.pem");
         for (Path file : List.of(certificate, key)) {
-            if (Files.exists(file)) throw new IOException(file + " is there already, and is left as it is");
+            if (Files.exists(file)) throw new IOException(file + " already exists, and is not overwritten");
         }
         Files.createDirectories(directory);
         Path made = directory.resolve("keytool-" + UUID.randomUUID() + ".p12");
@@ -64,7 +64,7 @@ public final class SelfSigned {
             create(key, "PRIVATE KEY", secret, "rw-------");
             create(certificate, "CERTIFICATE", store.getCertificate(ALIAS).getEncoded(), "rw-r--r--");
         } catch (GeneralSecurityException e) {
-            throw new IOException("what keytool has made cannot be read: " + e.getMessage(), e);
+            throw new IOException("the output of keytool cannot be read: " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(made);
         }

@@ -65,7 +65,7 @@ class NamesTest {
     void halfACharacterIsRefusedWhereverItStands() {
         for (String name : new String[] {"\uD83D", "a\uDE00", "\uDE00\uD83D", "\uD83D\uDE00\uD83D"}) {
             assertThat(Names.isText(name)).isFalse();
-            refused(name, "half of a character");
+            refused(name, "an unpaired surrogate");
         }
         assertThat(Names.isText("a\uD83D\uDE00b")).isTrue();
         assertThat(Names.isText("")).isTrue();

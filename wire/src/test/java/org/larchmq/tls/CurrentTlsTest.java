@@ -181,7 +181,7 @@ class CurrentTlsTest {
 
         String text = Files.readString(certificate);
         Files.writeString(other, text.substring(0, text.length() / 2));
-        refuses(TlsFiles.of(other, files.key(), null), "it has a CERTIFICATE without an end: it was cut off");
+        refuses(TlsFiles.of(other, files.key(), null), "it has a truncated CERTIFICATE block");
         Files.writeString(other, "-----BEGIN CERTIFICATE");
         refuses(TlsFiles.of(other, files.key(), null), "ends within the first line of a block");
         Files.writeString(other, pem("CERTIFICATE", new byte[] {1, 2, 3}));
@@ -192,7 +192,7 @@ class CurrentTlsTest {
     void aSelfSignedCertificateReplacesNothing() {
         Path there = files.certificate().getParent();
         assertThatThrownBy(() -> SelfSigned.write(there, List.of("localhost"), 2))
-                .hasMessageContaining("is there already, and is left as it is");
+                .hasMessageContaining("already exists, and is not overwritten");
     }
 
     private static void refuses(TlsFiles files, String... said) {

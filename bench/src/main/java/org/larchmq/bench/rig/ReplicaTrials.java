@@ -23,7 +23,7 @@ import org.larchmq.bench.rig.ClusterProcesses.Node;
 record ReplicaTrials(Rig rig, ClusterProcesses cluster, ClusterChanges changes, RestingQueue kept) {
     private static final int KEPT_PER_TRIAL = 100;
 
-    private static final Pattern REPORT = Pattern.compile("is damaged|lost a part|LMQ118");
+    private static final Pattern REPORT = Pattern.compile("is corrupt|is damaged|lost a part|LMQ118");
 
     /** @param before the byte as it was */
     private record Flip(Path file, long at, byte before) {

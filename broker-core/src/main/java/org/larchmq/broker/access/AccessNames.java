@@ -15,14 +15,15 @@ final class AccessNames {
         }
         if (name.getBytes(StandardCharsets.UTF_8).length > Names.MAX_NAME_BYTES) {
             throw new IllegalArgumentException(
-                    "a " + what + " name has at most " + Names.MAX_NAME_BYTES + " bytes; choose a shorter one");
+                    "a " + what + " name must have at most " + Names.MAX_NAME_BYTES + " bytes; choose a shorter one");
         }
         if (!isVisible(name)) {
             throw new IllegalArgumentException(
-                    "a " + what + " name has no control characters or invisible ones; leave them out");
+                    "a " + what + " name must not contain control characters or invisible characters; remove them");
         }
         if (name.startsWith("$")) {
-            throw new IllegalArgumentException("names that begin with $ belong to the broker; choose another one");
+            throw new IllegalArgumentException(
+                    "names that begin with $ are reserved for the broker; choose another one");
         }
     }
 

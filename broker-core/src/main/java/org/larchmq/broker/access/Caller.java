@@ -15,6 +15,6 @@ public record Caller(String user, String address, String via, boolean isLoopback
 
     /** Names the user in a sentence. */
     public String who() {
-        return user.isEmpty() ? "a client without a user name" : "user '" + user + "'";
+        return user.isEmpty() ? "an anonymous client" : "user '" + user + "'";
     }
 }

@@ -20,7 +20,7 @@ public enum Mechanism {
                     .filter(known -> TextValues.isKeyword(name, known.toString()))
                     .findAny()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "must be SCRAM-SHA-256, PLAIN, or both with a comma between them")));
+                            "must be SCRAM-SHA-256, PLAIN, or both separated by a comma")));
         }
         if (found.isEmpty()) throw new IllegalArgumentException("must not be empty");
         return found;

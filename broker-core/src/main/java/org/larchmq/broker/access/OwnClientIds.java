@@ -21,7 +21,7 @@ public final class OwnClientIds {
         access.audit().record(AuditEvent.refused(caller, "client-id", clientId, "of another user"));
         throw new ProtocolException(
                 ErrorCode.INVALID_CLIENT_ID,
-                caller.who() + " may not take the client id '" + clientId + "', which belongs to user '" + owner
+                caller.who() + " may not use the client id '" + clientId + "', which belongs to user '" + owner
                         + "'; log in as that user, or choose another id");
     }
 }

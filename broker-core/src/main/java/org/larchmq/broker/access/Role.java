@@ -18,7 +18,7 @@ public record Role(String name, List<Grant> grants) {
 
     public Role {
         AccessNames.check("role", name);
-        if (name.contains(",")) throw new IllegalArgumentException("a role name has no commas; leave them out");
+        if (name.contains(",")) throw new IllegalArgumentException("a role name must not contain commas; remove them");
         if (grants.size() > MAX_GRANTS) {
             throw new IllegalArgumentException("role '" + name + "' would have more than " + MAX_GRANTS
                     + " patterns; use wildcards, or a second role");

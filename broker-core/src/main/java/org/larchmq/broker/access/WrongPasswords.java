@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class WrongPasswords {
     /** What a caller is told who has to wait. */
     public static final String TOO_MANY =
-            "too many wrong passwords for this user have come from this address; check the password and wait a minute";
+            "too many wrong passwords for this user from this address; check the password and wait a minute";
 
     private static final int PER_USER = 10;
 

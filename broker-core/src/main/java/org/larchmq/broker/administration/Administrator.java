@@ -86,8 +86,8 @@ public final class Administrator {
         shard.loop().execute(() -> {
             if (!shard.cycle().isEnding()) onLoop.complete(this);
             else
-                onLoop.completeExceptionally(
-                        new ProtocolException(ErrorCode.STOPPING, "the broker is stopping, or leads no longer"));
+                onLoop.completeExceptionally(new ProtocolException(
+                        ErrorCode.STOPPING, "the broker is stopping, or is no longer the leader"));
         });
         return result;
     }

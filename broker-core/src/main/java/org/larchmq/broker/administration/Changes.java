@@ -108,9 +108,9 @@ public final class Changes {
         return done(() -> {
             Destination destination = Listings.find(state, isTopic, name);
             if (DestinationPattern.hasWildcard(name)) {
-                throw new IllegalArgumentException(
-                        destination + " has a wildcard in its name, so that no setting can name it alone;"
-                                + " set 'paused' for a pattern with 'larchmq destination set'");
+                throw new IllegalArgumentException(destination
+                        + " has a wildcard in its name, so it cannot be paused individually; set 'paused' for a"
+                        + " pattern with 'larchmq destination set'");
             }
             SettingChanges settings = rooms.settings();
             String pattern = Views.address(isTopic, name);

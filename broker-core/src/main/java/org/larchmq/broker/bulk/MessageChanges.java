@@ -79,8 +79,7 @@ public final class MessageChanges {
     public Step run(Request request, String from, int most) {
         if (from.equals(NO_ROOM)) {
             throw new ProtocolException(
-                    ErrorCode.DISK_FULL,
-                    "the disk of the data directory has no room for further copies; free some space, then repeat it");
+                    ErrorCode.DISK_FULL, "not enough disk space to copy more messages; free some space, then retry");
         }
         // positions mean nothing in another queue that has got the name since
         Subscription source = MessageSources.resolve(state, request.source);
@@ -110,20 +109,19 @@ public final class MessageChanges {
         if (target == null) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
-                    "there is no queue '" + command.target() + "' to put the messages into; create it first");
+                    "the target queue '" + command.target() + "' does not exist; create it first");
         }
         if (!command.source().isTopic()
                 && command.target().equals(command.source().name())) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "the messages are in '" + command.target() + "' already; name another queue");
+                    "the messages are already in '" + command.target() + "'; choose another queue");
         }
         if (target.kind().isTemporary()) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
                     "'" + command.target()
-                            + "' is temporary, and the messages would end with the connection that made it;"
-                            + " name another queue");
+                            + "' is temporary, and the messages would be lost when its connection closes; choose another queue");
         }
         return target;
     }

@@ -68,8 +68,8 @@ public final class OwedWork {
     private void retryLater() {
         if (retrying) return;
         LOG.warn(
-                "LMQ102 The log has no room for what ended connections leave to do ({} steps); it is done when there is room."
-                        + " Free space on the disk of the data directory",
+                "LMQ102 No disk space to log the cleanup of closed connections ({} steps); it resumes when"
+                        + " space is available. Free space on the disk of the data directory",
                 steps.size());
         retrying = true;
         loop.executeLater(this::retry, RETRY_MILLIS);

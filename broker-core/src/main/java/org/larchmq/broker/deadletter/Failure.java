@@ -18,6 +18,6 @@ public record Failure(String reason, String cause, int attempts, String consumer
         Objects.requireNonNull(reason, "reason");
         Objects.requireNonNull(cause, "cause");
         Objects.requireNonNull(consumer, "consumer");
-        if (reason.isEmpty()) throw new IllegalArgumentException("a message is given up for a reason");
+        if (reason.isEmpty()) throw new IllegalArgumentException("dead-lettering a message requires a reason");
     }
 }

@@ -76,8 +76,7 @@ public final class Browser {
             } catch (IllegalArgumentException e) {
                 // told below
             }
-            throw new IllegalArgumentException(
-                    "a page begins after an id of the page before, such as 4-120-7; '" + text + "' is none");
+            throw new IllegalArgumentException("a page cursor looks like 4-120-7; '" + text + "' is not one");
         }
 
         /** Names one message, such as 4L120. A browser that begins there shows that message and ends. */

@@ -143,7 +143,7 @@ final class HandOver {
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             LOG.error(
-                    "LMQ103 A stored message of {} is damaged and is not delivered (priority {}, queueOffset {}): {}",
+                    "LMQ103 A stored message of {} is corrupt and is not delivered (priority {}, queueOffset {}): {}",
                     lane.destination(),
                     lane.priority(),
                     offset,

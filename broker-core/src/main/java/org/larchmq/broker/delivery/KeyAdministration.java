@@ -152,28 +152,28 @@ public final class KeyAdministration {
         throw new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
                 message.subscription().destination()
-                        + " is a queue for dead letters, where nothing is given up; re-drive, move"
-                        + " or delete the message instead");
+                        + " is a dead-letter queue, whose messages are not dead-lettered again; redrive, move or"
+                        + " delete the message instead");
     }
 
     private static ProtocolException noRoom(String key) {
         return new ProtocolException(
                 ErrorCode.DISK_FULL,
-                "the disk has no room to copy the first message of the key '" + key + "' to the dead letters; free"
-                        + " some space and try again, or delete the message");
+                "not enough disk space to dead-letter the first message of the message group '" + key
+                        + "'; free some space and try again, or delete the message");
     }
 
     private static ProtocolException damaged(String key) {
         return new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
-                "the first message of the key '" + key + "' is damaged and cannot be copied to the dead letters;"
-                        + " 'keys retry' has the key go on without it");
+                "the first message of the message group '" + key
+                        + "' is corrupt and cannot be dead-lettered; 'larchmq keys retry' resumes the group without it");
     }
 
     private static ProtocolException notResting(String key) {
         return new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
-                "the key '" + key + "' waits neither for its next attempt nor for a decision; 'keys list' shows those"
-                        + " that do");
+                "the message group '" + key
+                        + "' is neither waiting for redelivery nor parked; 'larchmq keys list' shows those that are");
     }
 }

@@ -35,8 +35,8 @@ final class TopicFilter {
             return selectors.parse(terms.selector());
         } catch (SelectorSyntaxException e) {
             LOG.error(
-                    "LMQ203 The selector of subscription '{}' of client '{}' is not understood any more; it gets every message"
-                            + " of its topic until it is subscribed anew: {}",
+                    "LMQ203 The selector of subscription '{}' of client '{}' can no longer be parsed; it"
+                            + " receives every message of its topic until it is recreated: {}",
                     terms.name(),
                     terms.owner(),
                     e.getMessage());

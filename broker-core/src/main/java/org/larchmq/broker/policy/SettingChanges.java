@@ -69,8 +69,9 @@ public final class SettingChanges {
                 && !current.values().getOrDefault(pattern, Map.of()).containsKey(name)) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "there are " + MOST + " settings of destinations already; set more with one pattern, or write rules"
-                            + " into the configuration file");
+                    "there are already " + MOST
+                            + " run-time destination settings; combine them with a pattern, or move them to rules in the"
+                            + " configuration file");
         }
         int level = SettingCompatibility.requiredLevel(pattern, name, canonical);
         journal.require(level, "setting " + name + "=" + value + " for " + pattern);
@@ -82,8 +83,9 @@ public final class SettingChanges {
         if (current.size() < MOST - RESERVED) return;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "there are " + current.size() + " settings of destinations, and the remaining room is kept for"
-                        + " operators; resume destinations that are paused, or ask an operator");
+                "there are " + current.size()
+                        + " run-time destination settings, and the rest are reserved for operators; resume"
+                        + " destinations that are paused, or ask an operator");
     }
 
     /**
@@ -96,12 +98,12 @@ public final class SettingChanges {
         Map<String, String> values = current.values().get(pattern);
         if (values == null) {
             DestinationPattern.parse(pattern);
-            throw new IllegalArgumentException(
-                    "nothing was set for '" + pattern + "' at run time; `larchmq destination settings` lists what was");
+            throw new IllegalArgumentException("nothing was set for '" + pattern
+                    + "' at run time; `larchmq destination settings` lists the run-time settings");
         }
         if (!name.isEmpty() && !values.containsKey(name)) {
             DestinationSettings.find(name);
-            throw new IllegalArgumentException("for '" + pattern + "' was set at run time: "
+            throw new IllegalArgumentException("the run-time settings of '" + pattern + "' are: "
                     + String.join(", ", values.keySet()) + "; " + name + " was not");
         }
         for (String each : name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name)) {

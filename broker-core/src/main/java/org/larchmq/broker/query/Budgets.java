@@ -56,7 +56,7 @@ public final class Budgets {
                 state.budget().usedBytes(),
                 limits.memoryBudgetBytes(),
                 "bytes",
-                "limits.memoryBudget, a queue or topic 1/4 of it, beyond that through the log"));
+                "limits.memoryBudget, a queue or topic 1/4 of it, the rest spills to the log"));
     }
 
     private void addWaiting(List<Budget> all) {
@@ -105,7 +105,7 @@ public final class Budgets {
             if (upload != null && upload.holdsLog()) uploads++;
         }
         int most = sessions.all().size();
-        all.add(new Budget("large messages arrived in part", uploads, most, "", "one of each connection"));
+        all.add(new Budget("large messages arrived in part", uploads, most, "", "one per connection"));
         all.add(new Budget(
                 "selectors of open consumers",
                 rooms.consumers().selectorTexts().all(),
@@ -121,24 +121,24 @@ public final class Budgets {
                 dispatcher.workOfThisTurn(),
                 Dispatcher.MOST_WORK,
                 "units",
-                "the rest waits for the next turn"));
+                "the rest is deferred to the next event loop iteration"));
         all.add(new Budget(
                 "bytes of the batch that is not written",
                 rooms.shard().cycle().bytesOfNextBatch(),
                 sessions.batchLimit().bytes(),
                 "bytes",
-                "beyond it connections that add much wait for its flush"));
+                "above it, busy connections wait for the flush"));
         all.add(new Budget(
                 "subscriptions that wait for a turn",
                 dispatcher.waitingFeeds(),
                 state.destinations().size(),
                 "",
-                "those that want much share " + Dispatcher.SHARED_NANOS / 1000 + " us of each turn"));
+                "busy ones share " + Dispatcher.SHARED_NANOS / 1000 + " us of each event loop iteration"));
         all.add(new Budget(
                 "messages of one queue that wait for their JMSXGroupID",
                 new KeyCounts(dispatcher).mostPassedOver(),
                 KeyOrder.MOST_PASSED_OVER,
                 "",
-                "beyond it consumers wait too; see 'larchmq keys list'"));
+                "at the limit, delivery stalls; see 'larchmq keys list'"));
     }
 }

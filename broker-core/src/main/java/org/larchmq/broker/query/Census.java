@@ -108,8 +108,8 @@ public final class Census {
 
     private static String atKeyLimit(Destination destination) {
         return KeyOrder.MOST_PASSED_OVER + " messages of " + Listings.address(destination)
-                + " wait for their JMSXGroupID, which is the limit, so consumers wait until one of these keys goes on."
-                + " Remedy: find the keys with 'larchmq keys list'";
+                + " are blocked by their message group (JMSXGroupID), the maximum, so delivery stalls until"
+                + " one of these groups proceeds. Remedy: find the groups with 'larchmq keys list'";
     }
 
     private static Peak higher(Peak peak, Destination destination, long value) {

@@ -34,7 +34,7 @@ public final class Ranking<T> {
                     after.isEmpty() ? null : new Rank(Long.parseLong(parts[0]), parts[2], Long.parseLong(parts[1]));
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             throw new IllegalArgumentException(
-                    "'" + after + "' is not the end of a page; pass 'next' of the page before", e);
+                    "'" + after + "' is not a valid page cursor; pass 'next' of the previous page", e);
         }
     }
 

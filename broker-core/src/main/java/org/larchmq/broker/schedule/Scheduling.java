@@ -134,15 +134,15 @@ public final class Scheduling {
         if (!shard.log().acceptsMessages()) {
             return new Answer.Refused(
                     ErrorCode.DISK_FULL,
-                    "the disk of the data directory is at its high-water mark, and a message that gets another delivery"
-                            + " time is copied; free space first");
+                    "the disk of the data directory is at its high-water mark, and rescheduling a message writes"
+                            + " a copy; free space first");
         }
         ByteBuffer read;
         try {
             read = shard.log().read(place.physicalOffset(), place.entryBytes());
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-            throw new IllegalArgumentException("the message " + id + " is damaged; cancel it and send it again", e);
+            throw new IllegalArgumentException("the message " + id + " is corrupt; cancel it and send it again", e);
         }
         ByteBuffer stored = ByteBuffer.allocate(read.remaining()).put(read).flip();
         int at = StoredPayload.messageAt(stored, 0);
@@ -157,8 +157,8 @@ public final class Scheduling {
 
     private static void checkMovable(MessageId id, ByteBuffer stored, int at, long deliverAtMillis) {
         if (MessageLayout.isLarge(stored, at)) {
-            throw new IllegalArgumentException("the message " + id + " is large, and large messages cannot be given"
-                    + " another delivery time; cancel it and send it again");
+            throw new IllegalArgumentException("the message " + id
+                    + " is large, and large messages cannot be rescheduled; cancel it and send it again");
         }
         long expiration = MessageLayout.expirationMillis(stored, at);
         if (expiration == 0 || deliverAtMillis < expiration) return;

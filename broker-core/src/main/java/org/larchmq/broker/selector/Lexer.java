@@ -132,7 +132,7 @@ final class Lexer {
         for (int i = 0; i < raw.length(); i++) {
             if (raw.charAt(i) != '_') continue;
             boolean isBetween = i + 1 < raw.length() && isDigitOr_(raw.charAt(i - 1)) && isDigitOr_(raw.charAt(i + 1));
-            if (!isBetween) throw wrong(start, "not a number, an underscore must stand between digits: " + raw);
+            if (!isBetween) throw wrong(start, "not a number, an underscore must be between digits: " + raw);
         }
         return raw.replace("_", "");
     }

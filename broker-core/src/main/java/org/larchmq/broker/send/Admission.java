@@ -18,8 +18,8 @@ import org.larchmq.store.log.CommitLog;
  */
 public final class Admission {
     public static final String DISK_FULL =
-            "the disk of the data directory is at its high-water mark, or in a cluster those of most replicas are; consume"
-                    + " messages or free space, sending resumes by itself";
+            "the disk of the data directory is at its high-water mark, or in a cluster the disks of a"
+                    + " majority are; consume messages or free space, sending resumes automatically";
 
     /** What a log entry needs beside the message in it. */
     private static final int ENTRY_OVERHEAD_BYTES = 2048;
@@ -83,9 +83,8 @@ public final class Admission {
 
     /** Says what to do when {@link #isScheduleFull}. */
     public String scheduleFull() {
-        return delayed.max()
-                + " messages wait for their delivery time, which is schedule.max; cancel some with 'larchmq"
-                + " schedule cancel', raise it, or send without a delay";
+        return delayed.max() + " messages are scheduled, the maximum (schedule.max); cancel some with 'larchmq schedule"
+                + " cancel', raise it, or send without a delay";
     }
 
     /** Whether the log takes another message: false while the disk is at its high-water mark. */
@@ -106,8 +105,8 @@ public final class Admission {
     /** Says that a message is too large, and how large it may be. */
     public String tooLarge(long size) {
         return "the message has " + size + " encoded bytes, at most " + maxMessageBytes
-                + " are taken (limits.maxMessage), " + maxWholeMessageBytes
-                + " of them outside of a body that is sent in parts; split it, send its body in parts, or raise the"
-                + " limit";
+                + " are allowed (limits.maxMessage), " + maxWholeMessageBytes
+                + " of them outside of a body that is sent in parts; split it, send its body in parts, or"
+                + " raise the limit";
     }
 }

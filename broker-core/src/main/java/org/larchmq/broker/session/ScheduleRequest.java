@@ -77,7 +77,8 @@ public sealed interface ScheduleRequest {
         if (!command.startsWith("schedule ")) {
             throw new ProtocolException(
                     ErrorCode.UNSUPPORTED,
-                    "the messaging port takes only commands about the schedule; everything else is administered over HTTP, on admin.port");
+                    "the messaging port accepts only schedule commands; everything else is administered over"
+                            + " HTTP, on admin.port");
         }
         try {
             return parse(command.substring("schedule ".length()));

@@ -33,24 +33,25 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
             String kind = EditDistance.of(text.split(":", 2)[0], "topic") <= 2 ? TOPIC : QUEUE;
             String rest = text.substring(text.indexOf(':') + 1).replaceFirst("^/+", "");
             throw new IllegalArgumentException(
-                    "'" + text + "' names no destination; did you mean '" + kind + rest + "'?");
+                    "'" + text + "' is not a destination pattern; did you mean '" + kind + rest + "'?");
         }
         try {
             Names.checkName(text.substring(QUEUE.length()));
         } catch (ProtocolException e) {
-            throw new IllegalArgumentException("'" + text + "' names no destination: " + e.getMessage());
+            throw new IllegalArgumentException("'" + text + "' is not a destination pattern: " + e.getMessage());
         }
         List<String> words = List.of(text.substring(QUEUE.length()).split("\\.", -1));
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.contains(ALL_WORDS) && (word.length() > 1 || i < words.size() - 1)) {
                 throw new IllegalArgumentException(
-                        "'" + text + "' has '>' where it means nothing; it stands for all words" + " at the end: '"
+                        "'" + text + "' has '>' in the wrong place; it must be the whole last word: '"
                                 + text.substring(0, text.indexOf('>')).replaceFirst("\\.?$", ".>") + "'");
             }
             if (word.contains(ONE_WORD) && word.length() > 1) {
-                throw new IllegalArgumentException("'" + text + "' has '*' within a word; it stands for a whole word"
-                        + " between dots: '" + text.replace(word, ONE_WORD) + "'");
+                throw new IllegalArgumentException(
+                        "'" + text + "' has '*' within a word; it must be a whole word between dots: '"
+                                + text.replace(word, ONE_WORD) + "'");
             }
         }
         return new DestinationPattern(text);

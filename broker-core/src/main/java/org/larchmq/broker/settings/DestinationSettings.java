@@ -45,67 +45,70 @@ public final class DestinationSettings {
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
-            "paused", "false", "true: consumers get no further messages, and senders go on.", TextValues::bool));
+            "paused", "false", "true: delivery to consumers is paused; producers can still send.", TextValues::bool));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
             "key",
-            "key: while a consumer holds a message of a JMSXGroupID, no other gets one of that group; none: they are"
-                    + " handed out like all others.",
+            "key: each message group (JMSXGroupID) is delivered in order, to one consumer at a time;"
+                    + " none: message groups are ignored.",
             text -> choice(text, "key", Ordering.KEY, "none", Ordering.NONE),
             value -> value == Ordering.KEY ? "key" : "none"));
     public static final DestinationSetting<Exhausted> ORDERING_EXHAUSTED = add(new DestinationSetting<>(
             "ordering.exhausted",
             "deadLetter",
-            "What becomes of a message of an ordered group after its last attempt: deadLetter lets the group go on, park"
-                    + " keeps the message at its head until an administrator decides.",
+            "Action when a message of a message group exhausts its delivery attempts: deadLetter moves"
+                    + " it to the dead-letter queue and the group continues; park blocks the group until an"
+                    + " administrator intervenes.",
             text -> choice(text, "deadLetter", Exhausted.DEAD_LETTER, "park", Exhausted.PARK),
             value -> value == Exhausted.PARK ? "park" : "deadLetter"));
     public static final DestinationSetting<Integer> MAX_DELIVERIES = add(new DestinationSetting<>(
             "redelivery.maxDeliveries",
             "10",
-            "Attempts to deliver a message, after which it goes to the dead-letter queue.",
+            "Maximum delivery attempts before a message is moved to the dead-letter queue.",
             text -> wholeNumber(text, 1, 65_535),
             String::valueOf));
     public static final DestinationSetting<RedeliveryDelays> REDELIVERY_DELAYS = add(new DestinationSetting<>(
             "redelivery.delays",
             "0, 0, 1s, 5s, 15s, 30s, 1min",
-            "Delays before the first redelivery, the second and so on, with commas between them; the last one repeats.",
+            "Redelivery back-off: the delays before the first redelivery, the second and so on. The last"
+                    + " one repeats.",
             RedeliveryDelays::parse,
             RedeliveryDelays::text));
     public static final DestinationSetting<String> DEAD_LETTER_QUEUE = add(new DestinationSetting<>(
             "redelivery.deadLetterQueue",
             "DLQ",
-            "Name of the queue for messages whose attempts are used up.",
+            "Dead-letter queue for messages that exhaust their delivery attempts.",
             DestinationSettings::queueName));
     public static final DestinationSetting<Optional<String>> EXPIRY_QUEUE = add(new DestinationSetting<>(
             "expiry.queue",
             "none",
-            "Name of the queue for expired messages; none: they are dropped.",
+            "Queue for expired messages; none: they are discarded.",
             text -> text.equals("none") ? Optional.empty() : Optional.of(queueName(text))));
 
     public static final DestinationSetting<Long> LIMIT_MESSAGES = add(new DestinationSetting<>(
             "limit.messages",
             "none",
-            "Unsettled messages that a queue, or one subscription of a topic, may have.",
+            "Maximum backlog (pending and unacknowledged messages) of a queue, or of each subscription"
+                    + " of a topic.",
             text -> isNone(text) ? NO_LIMIT : wholeNumber(text, 1, 999_999_999),
             value -> value == NO_LIMIT ? "none" : value.toString()));
     public static final DestinationSetting<Long> LIMIT_BYTES = add(new DestinationSetting<>(
             "limit.bytes",
             "none",
-            "Size of these messages together, for example 512MiB.",
+            "Maximum size of the backlog, for example 512MiB.",
             text -> isNone(text) ? NO_LIMIT : positive(Units.sizeBytes(text)),
             value -> value == NO_LIMIT ? "none" : Units.size(value)));
     public static final DestinationSetting<Long> LIMIT_AGE = add(new DestinationSetting<>(
             "limit.age",
             "none",
-            "Age that the oldest of these messages may have, for example 12h.",
+            "Maximum age of the oldest message in the backlog, for example 12h.",
             text -> isNone(text) ? NO_LIMIT : positive(Units.durationMillis(text)),
             value -> value == NO_LIMIT ? "none" : Units.duration(value)));
     public static final DestinationSetting<WhenFull> WHEN_FULL = add(new DestinationSetting<>(
             "limit.whenFull",
             "refuse",
-            "refuse: senders are slowed near a limit and refused at it; drop-oldest: a topic's subscription loses its"
-                    + " oldest messages instead. Queues always refuse.",
+            "refuse: producers are throttled near a limit (backpressure) and refused at it; drop-oldest:"
+                    + " a topic subscription discards its oldest messages instead. Queues always refuse.",
             text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST),
             value -> value == WhenFull.REFUSE ? "refuse" : "drop-oldest"));
 

@@ -33,8 +33,7 @@ public record TlsSettings(
             throw new IllegalArgumentException("tls.certificate must be set for TLS");
         }
         if (clientCertificates != ClientCertificates.NO && (files == null || files.trust() == null)) {
-            throw new IllegalArgumentException(
-                    "tls.trust must be set when clients show certificates: it has those that sign them");
+            throw new IllegalArgumentException("tls.trust must be set to verify client certificates");
         }
     }
 

@@ -51,7 +51,7 @@ public final class DestinationRemoval {
     public void checkUnused(Destination destination) {
         for (Subscription subscription : destination.subscriptions()) {
             if (dispatcher.isInUse(subscription)) {
-                throw inUse(destination, "close its consumers first, and settle what they have received");
+                throw inUse(destination, "close its consumers first, and acknowledge their messages");
             }
             PreparedBranch holder = state.branches().holderOf(subscription);
             if (holder != null) throw inUse(destination, "a prepared transaction has received from it: " + holder.id());
@@ -61,13 +61,13 @@ public final class DestinationRemoval {
             if (destination.isTopic()) throw inUse(destination, "delete its subscriptions first");
         }
         if (state.openTransactions().haveMessagesFor(destination.id())) {
-            throw inUse(destination, "a transaction that is not decided has sent to it; commit or roll it back first");
+            throw inUse(destination, "an open transaction has sent to it; commit or roll it back first");
         }
         if (state.halves().haveMessagesFor(destination.id())) {
-            throw inUse(destination, "half messages to it are not decided");
+            throw inUse(destination, "it has pending transactional messages");
         }
         if (policy.isDeadLetterQueue(destination)) {
-            throw inUse(destination, "it is the redelivery.deadLetterQueue of others");
+            throw inUse(destination, "it is the redelivery.deadLetterQueue of other destinations");
         }
     }
 

@@ -50,7 +50,7 @@ final class TemporaryDestinations {
         boolean canBe = kind.isTemporary() && Names.checkName(name).startsWith(prefix(kind, client));
         if (!canBe || state.find(kind.isTopic(), name) != null) {
             throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION, "'" + name + "' is no temporary destination of this client");
+                    ErrorCode.INVALID_DESTINATION, "'" + name + "' is not a temporary destination of this client");
         }
         return create(kind, name, client, has);
     }
@@ -79,14 +79,15 @@ final class TemporaryDestinations {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     "the connection has " + limit + " temporary destinations, which is a " + CONNECTION_SHARE
-                            + "th of limits.maxDestinations; delete those that are not needed any more");
+                            + "th of limits.maxDestinations; delete those that are no longer needed");
         }
         int limitOfUser = Math.max(1, limits.maxDestinations() / 2);
         if (ofUser.getOrDefault(client.user(), 0) >= limitOfUser) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "the connections of user '" + client.user() + "' have " + limitOfUser + " temporary destinations,"
-                            + " which is half of limits.maxDestinations; delete those that are not needed any more");
+                    "the connections of user '" + client.user() + "' have " + limitOfUser
+                            + " temporary destinations, which is half of limits.maxDestinations; delete those that are no"
+                            + " longer needed");
         }
     }
 

@@ -92,11 +92,10 @@ public final class TopicSubscriptions {
         if (name.isEmpty() || name.length() > Names.MAX_NAME_BYTES) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE,
-                    "a subscription name has 1 to " + Names.MAX_NAME_BYTES + " characters, not " + name.length());
+                    "a subscription name must have 1 to " + Names.MAX_NAME_BYTES + " characters, not " + name.length());
         }
         if (!Names.isText(name)) {
-            throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, "a subscription name has half of a character (an unpaired surrogate)");
+            throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "a subscription name has an unpaired surrogate");
         }
         if (asked.durable() && topic.kind().isTemporary()) {
             throw new ProtocolException(
@@ -125,8 +124,8 @@ public final class TopicSubscriptions {
         if (state.durableSubscriptions() < most) return;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "there are " + most + " durable subscriptions already, which is limits.maxDestinations;"
-                        + " unsubscribe some or raise it");
+                "there are already " + most
+                        + " durable subscriptions, the maximum (limits.maxDestinations); unsubscribe some or raise it");
     }
 
     private Subscription create(Destination topic, SubscriptionTerms terms) {
@@ -205,6 +204,6 @@ public final class TopicSubscriptions {
                 ErrorCode.SUBSCRIPTION_CONFLICT,
                 "the durable subscription '" + existing.terms().name() + "' of " + existing.destination() + " is "
                         + (existing.terms().shared() ? "shared" : "not shared")
-                        + "; use it so, unsubscribe it, or choose another name");
+                        + "; use it as such, unsubscribe it, or choose another name");
     }
 }

@@ -109,8 +109,8 @@ public final class BranchPlaces {
         now.addAll(changes.added);
         if (!journal.fitsOneEntry(0, now)) {
             LOG.error(
-                    "LMQ105 Branch {} holds so many non-persistent messages that no log entry can name them, so that this stop does"
-                            + " not keep non-persistent messages. Let the transaction manager decide the branch first",
+                    "LMQ105 Branch {} holds too many non-persistent messages for one log entry, so this shutdown"
+                            + " does not preserve non-persistent messages. Let the transaction manager complete the branch first",
                     branch.id());
             return false;
         }

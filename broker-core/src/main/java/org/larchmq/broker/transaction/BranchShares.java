@@ -39,8 +39,7 @@ final class BranchShares {
     String over(String user, Share connection, boolean hasPermissions) {
         if (!hasPermissions && begunWithoutPermissions >= WITHOUT_PERMISSIONS) {
             return "this user has no permissions, and such users have " + WITHOUT_PERMISSIONS
-                    + " branches of distributed transactions, which is their share; ask an administrator for"
-                    + " 'larchmq permission grant'";
+                    + " XA branches, which is their quota; ask an administrator for 'larchmq permission grant'";
         }
         if (connection.branches >= OF_CONNECTION) return refusal("this connection has " + OF_CONNECTION, "its share");
         if (byUser.getOrDefault(user, 0) >= OF_USER) return refusal("this user has " + OF_USER, "the share of a user");
@@ -48,8 +47,8 @@ final class BranchShares {
     }
 
     private static String refusal(String howMany, String limit) {
-        return howMany + " branches of distributed transactions, which is " + limit
-                + "; let the transaction manager recover, or decide them with 'larchmq transactions'";
+        return howMany + " XA branches, which is " + limit
+                + "; let the transaction manager recover, or commit or roll them back with 'larchmq transactions'";
     }
 
     void begun(BranchId id, String user, Share connection, boolean hasPermissions) {

@@ -67,7 +67,7 @@ public final class Branches {
         }
         if (start.isJoin() && session.open().size() >= LIMIT) {
             String text =
-                    "this connection has " + LIMIT + " pieces of work under way; end some before it joins a branch";
+                    "this connection has " + LIMIT + " active branch associations; end some before it joins a branch";
             refuse(client, requestId, ErrorCode.LIMIT_REACHED, text);
             return;
         }
@@ -108,7 +108,7 @@ public final class Branches {
     private OpenBranch begun(SessionTransactions session, int requestId, BranchId id, int timeoutMillis) {
         Client client = session.client();
         if (open.find(id) != null || state.branches().find(id) != null) {
-            refuse(client, requestId, ErrorCode.XA_DUPLICATE, "there is a branch " + id + " already");
+            refuse(client, requestId, ErrorCode.XA_DUPLICATE, "branch " + id + " already exists");
             return null;
         }
         boolean hasPermissions = session.hasPermissions();
@@ -139,11 +139,11 @@ public final class Branches {
             return;
         }
         if (!isUnderWay) {
-            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "no work for branch " + id + " is under way");
+            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " has no active association");
             return;
         }
         if (how != BranchStart.End.SUSPENDED) branch.workEnds(session);
-        if (session.lateWork.isUnderWay(id)) open.rollBack(branch, "work for an earlier branch of this id goes on");
+        if (session.lateWork.isUnderWay(id)) open.rollBack(branch, "an earlier branch with this id is still active");
         if (!branch.isRolledBack()) add(branch, session, messages);
         if (!branch.isRolledBack()) open.received(branch, session.handOver(acknowledged, collected, branch.holdings));
         if (!branch.isRolledBack() && !fitsOneEntry(branch)) open.rollBack(branch, Transactions.TOO_LARGE);
@@ -198,7 +198,11 @@ public final class Branches {
     public boolean isOfSession(SessionTransactions session, int requestId, BranchId id) {
         OpenBranch branch = open.find(id);
         if (branch != null && branch.hasParticipant(session)) return true;
-        refuse(session.client(), requestId, ErrorCode.XA_UNKNOWN, "this connection has not worked for branch " + id);
+        refuse(
+                session.client(),
+                requestId,
+                ErrorCode.XA_UNKNOWN,
+                "this connection was never associated with branch " + id);
         return false;
     }
 
@@ -264,7 +268,7 @@ public final class Branches {
         PreparedBranch prepared = prepared(client, id);
         boolean undecided = prepared != null && prepared.outcome() == Outcome.PREPARED;
         if (undecided || visible(client, id) != null) {
-            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " is not decided yet");
+            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " has not been heuristically completed");
         } else if (prepared == null) {
             refuse(client, requestId, ErrorCode.XA_UNKNOWN, "there is no branch " + id + " to forget");
         } else {
@@ -277,7 +281,8 @@ public final class Branches {
     public void decide(Client client, int requestId, BranchId id, boolean commits) {
         PreparedBranch branch = state.branches().find(id);
         if (branch == null || branch.outcome() != Outcome.PREPARED) {
-            String text = branch == null ? "there is no prepared branch " + id : "branch " + id + " is decided already";
+            String text =
+                    branch == null ? "there is no prepared branch " + id : "branch " + id + " is already completed";
             refuse(client, requestId, ErrorCode.XA_UNKNOWN, text);
             return;
         }
@@ -349,7 +354,7 @@ public final class Branches {
         OpenBranch branch = visible(client, id);
         if (branch == null) {
             boolean isPrepared = prepared(client, id) != null;
-            if (isPrepared) refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " is prepared already");
+            if (isPrepared) refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " is already prepared");
             else refuseUndecidable(client, requestId, id);
             return null;
         }
@@ -359,7 +364,7 @@ public final class Branches {
             return null;
         }
         if (branch.isWorkedFor()) {
-            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "work for branch " + id + " is under way");
+            refuse(client, requestId, ErrorCode.XA_PROTOCOL, "branch " + id + " is still active");
             return null;
         }
         return branch;

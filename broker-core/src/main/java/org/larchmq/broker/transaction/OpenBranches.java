@@ -105,7 +105,7 @@ final class OpenBranches {
     void ended(SessionTransactions session) {
         for (OpenBranch branch : List.copyOf(session.branches)) {
             if (!branch.remove(session)) continue;
-            rollBack(branch, "a connection that worked for it ended before it was prepared");
+            rollBack(branch, "an associated connection closed before it was prepared");
             if (!branch.hasParticipants()) forget(branch);
         }
         session.branches.clear();
@@ -159,7 +159,7 @@ final class OpenBranches {
                 if (branch.deadlineNanos == Long.MAX_VALUE || branch.isRolledBack()) continue;
                 if (branch.deadlineNanos - now <= 0) {
                     branch.isTimedOut = true;
-                    rollBack(branch, "its time was over before it was prepared");
+                    rollBack(branch, "it timed out before it was prepared");
                 } else more = true;
             }
         } catch (RuntimeException e) {
@@ -180,7 +180,7 @@ final class OpenBranches {
             if (branch.isRolledBack() || branch.staged.isEmpty()) continue;
             if (keepsLogTooLong.test(branch.staged)) {
                 LOG.warn(
-                        "LMQ204 Branch {} is rolled back: it idles or takes too long, and the disk is short",
+                        "LMQ204 Branch {} is rolled back: it is idle or long-running, and disk space is low",
                         branch.id);
                 rollBack(branch, because);
             } else {

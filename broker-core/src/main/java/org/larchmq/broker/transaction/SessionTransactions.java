@@ -171,12 +171,12 @@ public final class SessionTransactions {
         if (namedBy != null && !state.duplicates().mayCommit(namedBy, transactionId)) {
             return new Answer.Refused(
                     ErrorCode.TRANSACTION_UNKNOWN,
-                    "the transaction was decided before: its client has asked for its outcome");
+                    "the transaction is already completed: its client has queried its outcome");
         }
         if (transaction.isBranch()) {
             return new Answer.Refused(
                     ErrorCode.ILLEGAL_STATE,
-                    "this belongs to a branch of a distributed transaction, which its transaction manager ends");
+                    "this work belongs to an XA branch, which only its transaction manager can complete");
         }
         if (transaction.givenUpBecause() != null) {
             return new Answer.Refused(ErrorCode.DISK_FULL, transaction.givenUpBecause());

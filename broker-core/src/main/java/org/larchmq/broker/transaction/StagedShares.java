@@ -103,8 +103,8 @@ public final class StagedShares {
         if (share.refusal != null) return share.refusal;
         return share.refusal =
                 whose + " have " + share.messages + " messages of " + share.bytes + " bytes; at most " + transactions
-                        + " times limits.maxTransactionMessages and limits.maxTransaction are taken; commit or roll back some,"
-                        + " or raise these limits";
+                        + " times limits.maxTransactionMessages and limits.maxTransaction are allowed; commit or roll"
+                        + " back some, or raise these limits";
     }
 
     /** Of so many of the largest transactions. */

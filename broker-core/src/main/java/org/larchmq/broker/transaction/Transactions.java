@@ -10,8 +10,9 @@ import org.larchmq.broker.settings.BrokerSettings;
 
 /** What all transactions share: their limits, their numbers in the log, and the way into it. Shard thread only. */
 public final class Transactions {
-    static final String TOO_LARGE = "it acknowledges too many messages that do not follow each other, or sends to too"
-            + " many destinations, for one log entry; commit earlier, or raise store.segmentSize";
+    static final String TOO_LARGE =
+            "it acknowledges too many non-consecutive messages, or sends to too many destinations, for"
+                    + " one log entry; commit earlier, or raise store.segmentSize";
 
     final Foundation shard;
     final Admission admission;

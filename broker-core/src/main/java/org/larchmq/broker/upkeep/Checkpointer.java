@@ -261,7 +261,7 @@ public final class Checkpointer implements Checkpoints {
             notWritten(failure);
             return;
         }
-        if (failures > 0) LOG.info("Checkpoints are written again, after {} that could not be", failures);
+        if (failures > 0) LOG.info("Checkpoints have resumed after {} failures", failures);
         failures = 0;
         try {
             puts.clear();
@@ -307,8 +307,8 @@ public final class Checkpointer implements Checkpoints {
         }
         if (failures++ == 0) {
             LOG.warn(
-                    "LMQ106 A checkpoint could not be written. It is tried again, silently, until it succeeds; meanwhile the log is"
-                            + " kept from the last one on: {}",
+                    "LMQ106 A checkpoint could not be written. It is retried silently until it succeeds;"
+                            + " meanwhile the last checkpoint pins the log: {}",
                     failure.getMessage());
         } else {
             LOG.debug("Checkpoint {} in a row could not be written", failures, failure);
@@ -335,7 +335,7 @@ public final class Checkpointer implements Checkpoints {
             store.log().deleteSegmentsBefore(unneededBefore());
         } catch (StoreException e) {
             LOG.warn(
-                    "LMQ107 The last checkpoint could not be written; the next start reads more of the log: {}",
+                    "LMQ107 The last checkpoint could not be written; the next start replays more of the log: {}",
                     e.getMessage());
         }
     }

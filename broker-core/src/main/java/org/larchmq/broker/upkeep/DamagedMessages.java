@@ -34,14 +34,14 @@ final class DamagedMessages {
             if (to <= state.oldestNeeded(logEnd)) return "everything in it is settled, so nothing is lost";
             for (Destination destination : state.destinations()) search(destination);
         } catch (StoreException e) {
-            return "what it held cannot be told, for a queue page is damaged too";
+            return "its contents are unknown, because a consume queue page is corrupt too";
         }
         if (found > 0) {
             String more = found > named.size() ? " and " + (found - named.size()) + " more" : "";
             return "it cannot be delivered any more: " + String.join(", ", named) + more;
         }
-        if (rows >= MOST_ROWS) return "which message it held was not looked for, since too many wait";
-        return "no message that waits in a queue or subscription is in it";
+        if (rows >= MOST_ROWS) return "the affected message was not identified, because the backlog is too large";
+        return "it contains no pending message of a queue or subscription";
     }
 
     private void search(Destination destination) {

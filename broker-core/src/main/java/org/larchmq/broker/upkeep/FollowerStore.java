@@ -280,15 +280,16 @@ public final class FollowerStore {
     private static void reportMissing(long missing) {
         if (missing == 0) return;
         LOG.error(
-                "LMQ110 {} messages are not in the log any more, their entries were damaged. Of these, unsettled ones are lost.",
+                "LMQ110 {} messages are missing from the log because their entries were corrupt. The"
+                        + " unacknowledged ones are lost.",
                 missing);
     }
 
     private static void reportStandIn(Destination destination) {
         if (!destination.isStandIn()) return;
         LOG.error(
-                "LMQ127 Repair has given up the name of a destination, and its messages are in {}. Remedy: move them with"
-                        + " larchmq message move, and delete that queue",
+                "LMQ127 Repair discarded the name of a destination, and its messages are in {}. Remedy: move"
+                        + " them with larchmq message move, and delete that queue",
                 destination);
     }
 }

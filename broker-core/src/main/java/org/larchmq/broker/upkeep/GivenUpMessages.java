@@ -215,8 +215,8 @@ public final class GivenUpMessages {
 
     private static void report(long messages, String where) {
         LOG.error(
-                "LMQ128 {} messages of {} are lost, since repair has given up their entries. Remedy: send them again from"
-                        + " their source",
+                "LMQ128 {} messages of {} are lost, because repair discarded their entries. Remedy: send"
+                        + " them again from their source",
                 messages,
                 where);
     }

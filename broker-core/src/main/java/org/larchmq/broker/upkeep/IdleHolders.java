@@ -32,15 +32,15 @@ public final class IdleHolders {
     private static final long MOST_IDLE_BRANCH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String BRANCH_BECAUSE =
-            "the disk of the data directory is near its high-water mark, and nothing"
-                    + " came for this branch for " + TimeUnit.NANOSECONDS.toSeconds(MOST_IDLE_BRANCH_NANOS)
-                    + " s, or it was open for "
+            "the disk of the data directory is near its high-water mark, and this branch was idle for "
+                    + TimeUnit.NANOSECONDS.toSeconds(MOST_IDLE_BRANCH_NANOS) + " s, or it was open for "
                     + TimeUnit.NANOSECONDS.toSeconds(LONGEST_TRANSACTION_NANOS)
-                    + " s: it was rolled back, because the log was kept for it; free space, or prepare sooner";
+                    + " s: it was rolled back, because it pinned log segments; free space, or prepare sooner";
     private static final String BECAUSE =
-            "the disk of the data directory is near its high-water mark, and nothing came for"
-                    + " this transaction for " + TimeUnit.NANOSECONDS.toSeconds(MOST_IDLE_NANOS)
-                    + " s: it was rolled back, because the log was kept for it; free space, or commit sooner, and send it again";
+            "the disk of the data directory is near its high-water mark, and this transaction was idle for "
+                    + TimeUnit.NANOSECONDS.toSeconds(MOST_IDLE_NANOS)
+                    + " s: it was rolled back, because it pinned log segments; free space, or commit sooner, and"
+                    + " send it again";
 
     private final CommitLog log;
     private final Branches branches;
@@ -92,8 +92,8 @@ public final class IdleHolders {
         if (upload != null && upload.holdsLog()) {
             if (isShort && (isIdle(upload.touchedNanos(), MOST_IDLE_NANOS) || isTooSlow(upload))) {
                 LOG.warn(
-                        "LMQ205 A large message of {} is given up: its rest does not come or comes too slowly,"
-                                + " and the disk is short",
+                        "LMQ205 An incomplete large message of {} is discarded: the upload is stalled or too slow,"
+                                + " and disk space is low",
                         session.client());
                 upload.giveUp();
             } else {
@@ -105,7 +105,7 @@ public final class IdleHolders {
             if (isShort && (isIdle(transaction.touchedNanos(), MOST_IDLE_NANOS) || isTooLong(transaction))) {
                 session.transactions().giveUp(transaction, BECAUSE);
                 LOG.warn(
-                        "LMQ206 A transaction of {} is rolled back: it idles or takes too long, and the disk is short",
+                        "LMQ206 A transaction of {} is rolled back: it is idle or long-running, and disk space is low",
                         session.client());
             } else {
                 some = true;

@@ -195,7 +195,7 @@ public final class Relocation {
                     return;
                 }
                 LOG.warn(
-                        "LMQ111 Messages that wait in the oldest part of the log are not moved for now: {}",
+                        "LMQ111 Relocation of pending messages from the oldest log segments is paused: {}",
                         e.getMessage());
                 giveUp();
             } catch (RuntimeException e) {
@@ -224,7 +224,10 @@ public final class Relocation {
         }
         long messages = copies.messages() - copiedBefore;
         if (messages > 0) {
-            LOG.debug("Moved {} messages ({} bytes) from the oldest part of the log to its end", messages, movedInRun);
+            LOG.debug(
+                    "Relocated {} messages ({} bytes) from the oldest part of the log to its end",
+                    messages,
+                    movedInRun);
         }
     }
 

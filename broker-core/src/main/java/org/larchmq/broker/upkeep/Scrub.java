@@ -87,7 +87,7 @@ public final class Scrub implements Runnable {
             stage = "stopped";
         } catch (StoreException e) {
             stage = "ended by an error";
-            LOG.warn("LMQ112 The data directory could not be checked to the end: {}", e.getMessage());
+            LOG.warn("LMQ112 The scrub of the data directory did not complete: {}", e.getMessage());
         }
     }
 
@@ -129,8 +129,8 @@ public final class Scrub implements Runnable {
         long to = from + fault.bytes();
         if (mender != null) {
             LOG.warn(
-                    "LMQ113 The log is damaged: {} [file={} offset={} bytes={} physicalOffset={}]. It is mended with what another"
-                            + " replica has; check this broker's disk if it happens again",
+                    "LMQ113 The log is corrupt: {} [file={} offset={} bytes={} physicalOffset={}]. It is"
+                            + " repaired from another replica; check this broker's disk if it happens again",
                     fault.description(),
                     fault.file(),
                     fault.filePosition(),
@@ -140,9 +140,9 @@ public final class Scrub implements Runnable {
             return;
         }
         LOG.warn(
-                "LMQ114 The log is damaged: {}; {} [file={} offset={} bytes={} physicalOffset={}]. Remedy: restore a backup, or"
-                        + " stop the broker and accept the loss with: larchmq repair --data DIR; what is settled goes with"
-                        + " its segment by itself",
+                "LMQ114 The log is corrupt: {}; {} [file={} offset={} bytes={} physicalOffset={}]. Remedy:"
+                        + " restore a backup, or stop the broker and accept the loss with: larchmq repair --data DIR;"
+                        + " acknowledged messages need no repair",
                 fault.description(),
                 new DamagedMessages(store.state(), from, to)
                         .describe(store.log().endOffset()),
@@ -166,7 +166,7 @@ public final class Scrub implements Runnable {
     private void finished(long logBytes, long pages) {
         stage = "done";
         LOG.info(
-                "Checked the data directory for damage: {} bytes of log, {} queue pages, {} damaged places",
+                "Scrubbed the data directory: {} bytes of log, {} queue pages, {} corrupt ranges",
                 logBytes,
                 pages,
                 damages.get());

@@ -110,7 +110,7 @@ public final class StoreRecovery {
 
     private void discard(Catalog catalog, StoreException why) {
         damage = why;
-        LOG.error("LMQ117 A derived file is damaged and is rebuilt from the log: {}", why.finding());
+        LOG.error("LMQ117 A derived file is corrupt and is rebuilt from the log: {}", why.finding());
         catalog.discard();
         catalog.load(); // empty now; a catalog is written to only after it was read
     }
@@ -154,13 +154,14 @@ public final class StoreRecovery {
         long millis = (clock.nanoTime() - startedNanos) / 1_000_000;
         if (report.cutBytes() > 0 && report.lostFlushed()) {
             LOG.warn(
-                    "LMQ118 The log is damaged at {}. The {} bytes from there on were cut, and are fetched from another replica.",
+                    "LMQ118 The log is corrupt at {}. The {} bytes from there on were truncated, and are fetched"
+                            + " from another replica.",
                     report.endOffset(),
                     report.cutBytes());
         } else if (report.cutBytes() > 0) {
             LOG.warn(
-                    "LMQ118 The log ended in {} bytes that were not written in full; nothing in them was confirmed. They were"
-                            + " cut, the log goes on at {}.",
+                    "LMQ118 The log ended in {} bytes that were not written in full; nothing in them was"
+                            + " confirmed. They were truncated; the log continues at {}.",
                     report.cutBytes(),
                     report.endOffset());
         }

@@ -115,7 +115,7 @@ class RuleChangesTest {
 
     @Test
     void separatorsOfStoredRulesCannotBeSmuggledIn() {
-        assertThatThrownBy(() -> SHOP.withRole("shop,admin")).hasMessageContaining("no commas");
+        assertThatThrownBy(() -> SHOP.withRole("shop,admin")).hasMessageContaining("must not contain commas");
         assertThatThrownBy(() -> SHOP.withRole("shop\nall #")).hasMessageContaining("control");
         assertThatThrownBy(() -> Grant.of("send", "q\nall secret")).hasMessageContaining("cannot be used");
     }

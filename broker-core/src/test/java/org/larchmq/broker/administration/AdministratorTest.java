@@ -109,7 +109,7 @@ class AdministratorTest {
     @Test
     void aQuestionThatThrowsDoesNotEndTheBroker() {
         assertThatThrownBy(() -> broker.administer(shard -> shard.listings().destinations(null, null, "nonsense", 1)))
-                .hasMessageContaining("not the end of a page");
+                .hasMessageContaining("not a valid page cursor");
         client.queue("orders");
         assertThatThrownBy(() -> broker.administer(shard -> shard.listings().destinations(null, null, "", 1)))
                 .hasCauseInstanceOf(NullPointerException.class);

@@ -238,12 +238,13 @@ class MessageChangesTest {
     @Test
     void whatCannotBeDoneIsRefusedWithASentence() {
         client.queue("orders");
-        assertThat(ask("change move\t9\tbegin\torders\tnowhere").text()).contains("no queue 'nowhere'");
+        assertThat(ask("change move\t9\tbegin\torders\tnowhere").text())
+                .contains("target queue 'nowhere' does not exist");
         assertThat(ask("change move\t9\tbegin\torders\torders").text()).contains("already");
         assertThat(ask("change purge\t9\tbegin\tnowhere\t").code()).isEqualTo(ErrorCode.INVALID_DESTINATION);
         assertThat(ask("change purge\t9\tbegin\torders\t\tn >").code()).isEqualTo(ErrorCode.INVALID_SELECTOR);
 
-        assertThat(ask("change purge\t9\t1-2\torders\t").text()).contains("'1-2' is none");
+        assertThat(ask("change purge\t9\t1-2\torders\t").text()).contains("'1-2' is not one");
 
         send(DestinationKind.QUEUE, "orders", 1, true, 4);
         assertThat(change("redrive\t9\tbegin\torders\t").get("why")).contains("was not given up");

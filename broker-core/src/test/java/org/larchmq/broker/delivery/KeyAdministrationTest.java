@@ -104,7 +104,7 @@ class KeyAdministrationTest extends OrdersQueue {
         restartWithDamageAt(0);
         Worker next = worker(10);
         assertThat(keys()).extracting(KeyView::name, KeyView::state).containsExactly(tuple("", "parked"));
-        assertThat(decide("deadletter", "a").text()).contains("is damaged", "keys retry");
+        assertThat(decide("deadletter", "a").text()).contains("is corrupt", "keys retry");
         admin("keys retry a\torders");
         assertGot(next, 2);
     }

@@ -67,7 +67,7 @@ class SettingChangesTest {
         for (int i = 0; i < SettingChanges.MOST; i++) changes.set("queue://q" + i, "ordering", "none");
         assertThatThrownBy(() -> changes.set("queue://more", "ordering", "none"))
                 .isInstanceOf(ProtocolException.class)
-                .hasMessageContaining("one pattern");
+                .hasMessageContaining("a pattern");
         changes.set("queue://q5", "ordering", "key");
         changes.unset("queue://q6", "");
         changes.set("queue://more", "ordering", "none");

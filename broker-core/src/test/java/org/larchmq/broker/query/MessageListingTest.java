@@ -96,7 +96,7 @@ class MessageListingTest {
     @ParameterizedTest
     @ValueSource(strings = {"x", "4-1", "10-0-0", "4--1-0", "4-1-99999999999999999999"})
     void whatIsNoPositionIsRefused(String from) {
-        assertThatThrownBy(() -> page(from, 0, 1)).hasMessageContaining("an id of the page before");
+        assertThatThrownBy(() -> page(from, 0, 1)).hasMessageContaining("cursor looks like");
     }
 
     @Test

@@ -89,8 +89,8 @@ class SelectorSyntaxTest {
                 "a = 1.2.3             | 4 | not a number",
                 "a = 1e999             | 4 | a number that is too large",
                 "a = 1e39f             | 4 | a number that is too large",
-                "a = 1__0_             | 4 | an underscore must stand between digits",
-                "a = 1_.5              | 4 | an underscore must stand between digits",
+                "a = 1__0_             | 4 | an underscore must be between digits",
+                "a = 1_.5              | 4 | an underscore must be between digits",
                 "a = 5\u0663           | 4 | not a number",
             })
     void theMessageSaysWhatIsWrongAndWhere(String text, int position, String problem) {

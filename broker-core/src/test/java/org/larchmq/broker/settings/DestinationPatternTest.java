@@ -68,7 +68,7 @@ class DestinationPatternTest {
     void aNameThatNoDestinationCanHaveIsRefused() {
         for (String name : List.of("", "a\tb", "x".repeat(1025))) {
             assertThatThrownBy(() -> DestinationPattern.parse("topic://" + name))
-                    .hasMessageContaining("names no destination");
+                    .hasMessageContaining("is not a destination");
         }
     }
 

@@ -74,7 +74,7 @@ class KeyedFailuresTest extends KeyedQueue {
         second.consume(2, DestinationKind.QUEUE, "DLQ", "", 10, reply -> {});
         broker.run();
         assertThat(got(second)).containsExactly(1L);
-        assertThat(admin("keys deadletter\ta\torders")).contains("the key 'a' waits neither");
+        assertThat(admin("keys deadletter\ta\torders")).contains("the message group 'a' is neither waiting");
     }
 
     @Test
@@ -154,7 +154,7 @@ class KeyedFailuresTest extends KeyedQueue {
                 .hasSize(2)
                 .anyMatch(line -> line.contains("name=a\tstate=held\theld=1\twaiting=1"))
                 .anyMatch(line -> line.contains("name=b\tstate=held\theld=2\twaiting=0"));
-        assertThat(admin("keys retry\ta\torders")).contains("the key 'a' waits neither");
+        assertThat(admin("keys retry\ta\torders")).contains("the message group 'a' is neither waiting");
         assertThat(admin("keys list\t\tordres")).contains("there is no queue 'ordres'");
     }
 
@@ -251,7 +251,7 @@ class KeyedFailuresTest extends KeyedQueue {
         second.session.giveBack(1, 1, new OnReturn(3_600_000, "", ""));
         broker.run();
 
-        assertThat(admin("keys deadletter\ta\tDLQ")).contains("is a queue for dead letters");
+        assertThat(admin("keys deadletter\ta\tDLQ")).contains("is a dead-letter queue");
     }
 
     @Test

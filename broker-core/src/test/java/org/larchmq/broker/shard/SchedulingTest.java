@@ -279,7 +279,7 @@ class SchedulingTest {
         long entry = broker.shard.state().schedule().find(PRODUCER, 1).physicalOffset();
         broker.damage(disk, entry);
 
-        assertThat(ask(client, "schedule move " + id(1) + " 5").text()).contains("damaged");
+        assertThat(ask(client, "schedule move " + id(1) + " 5").text()).contains("corrupt");
         assertThat(cancel(1)).isEqualTo("cancelled");
     }
 }

@@ -104,7 +104,7 @@ class CheckpointFailureTest {
         assertThat(seen.list).hasSize(2);
         assertThat(seen.list.get(0).getLevel()).isEqualTo(Level.WARN);
         assertThat(seen.list.get(0).getFormattedMessage()).contains("TOO_MANY_OPEN_FILES");
-        assertThat(seen.list.get(1).getFormattedMessage()).contains("Checkpoints are written again");
+        assertThat(seen.list.get(1).getFormattedMessage()).contains("Checkpoints have resumed");
     }
 
     @Test

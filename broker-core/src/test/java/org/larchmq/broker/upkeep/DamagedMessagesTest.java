@@ -45,6 +45,6 @@ class DamagedMessagesTest {
         test.store(orders, 4, 5);
         test.settle(orders.onlySubscription(), 4, 1, 3);
         assertThat(describe(first + ENTRY, first + 4 * ENTRY))
-                .isEqualTo("no message that waits in a queue or subscription is in it");
+                .isEqualTo("it contains no pending message of a queue or subscription");
     }
 }

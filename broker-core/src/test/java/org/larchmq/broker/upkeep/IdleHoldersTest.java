@@ -79,7 +79,7 @@ class IdleHoldersTest {
         assertThat(stage()).as("it was not idle for long").isEqualTo(ErrorCode.OK);
         passSeconds(13);
         assertThat(stage()).isEqualTo(ErrorCode.DISK_FULL);
-        assertThat(commit().text()).contains("nothing came for this transaction", "commit sooner");
+        assertThat(commit().text()).contains("this transaction was idle", "commit sooner");
         assertThat(stage()).as("the next one").isEqualTo(ErrorCode.OK);
     }
 
@@ -130,7 +130,7 @@ class IdleHoldersTest {
         disk.capacity(capacity);
         makeShort();
         passSeconds(5);
-        assertThat(commit().text()).contains("nothing came for this transaction");
+        assertThat(commit().text()).contains("this transaction was idle");
         assertThat(broker.answer(then -> client.prepareBranch(BRANCH, then)).text())
                 .contains("rolled back");
     }

@@ -56,7 +56,7 @@ class ScrubTest {
         assertThat(said())
                 .singleElement()
                 .asString()
-                .contains("Checked the data directory")
+                .contains("Scrubbed the data directory")
                 .contains("0 damaged");
     }
 

@@ -24,7 +24,8 @@ final class LarchTemporaryTopic extends LarchDestination implements TemporaryTop
 
     @Override
     public void delete() throws JMSException {
-        if (owner == null) throw JmsErrors.illegalState(this + " can only be deleted by the connection that made it");
+        if (owner == null)
+            throw JmsErrors.illegalState(this + " can only be deleted by the connection that created it");
         owner.deleteTemporary(this);
     }
 }

@@ -163,7 +163,7 @@ public final class LarchExtensions {
 
     private static ExtensionAccess behind(Message made) throws JMSException {
         if (made.getObjectProperty(ExtensionProperties.SESSION) instanceof ExtensionAccess access) return access;
-        throw JmsErrors.illegalArgument("the extensions need a connection of LarchMQ, and this one makes messages of "
+        throw JmsErrors.illegalArgument("the extensions require a LarchMQ connection, but this one creates messages of "
                 + made.getClass().getName());
     }
 }

@@ -45,8 +45,8 @@ public final class LarchMessages {
     public static <M extends Message> M keys(M message, String... keys) {
         for (String key : keys) {
             if (key.isEmpty() || key.chars().anyMatch(Character::isWhitespace)) {
-                throw Unchecked.of(JmsErrors.messageFormat(
-                        "a key must have characters, and no space among them; it is '" + key + "'"));
+                throw Unchecked.of(
+                        JmsErrors.messageFormat("a key must not be empty or contain spaces; it is '" + key + "'"));
             }
         }
         return with(message, ExtensionProperties.KEYS, String.join(" ", keys));
@@ -71,8 +71,7 @@ public final class LarchMessages {
         Object received = Unchecked.get(() -> message.getObjectProperty(ExtensionProperties.MESSAGE));
         if (received instanceof LarchMessage ours && ours.canBeGivenBack()) return new OnReturn(ours);
         throw Unchecked.of(JmsErrors.illegalArgument(
-                "only a message that a consumer of LarchMQ has received can be given back, and this one was not: "
-                        + message));
+                "only a message received from a LarchMQ consumer can be requeued, and this one was not: " + message));
     }
 
     /** Reads the properties {@code JMS_LARCH_DEAD_LETTER_*} of a received message; empty when it is no dead letter. */

@@ -264,6 +264,6 @@ class EndpointListenerTest {
         MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
         assertThatThrownBy(() -> consumer.setMessageListener(new Endpoint(session, (message, of) -> {})))
                 .isInstanceOf(JMSException.class)
-                .hasMessageContaining("set on a session");
+                .hasMessageContaining("set on a server session");
     }
 }

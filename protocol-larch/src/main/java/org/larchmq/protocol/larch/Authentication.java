@@ -69,7 +69,7 @@ final class Authentication {
         if (parts.length < 2 || !offered().contains(parts[0])) {
             throw refusal(
                     ErrorCode.AUTHENTICATION,
-                    "the broker takes only the login mechanisms " + offered()
+                    "the broker accepts only the authentication mechanisms " + offered()
                             + " on this connection; use one of them, or see security.mechanisms (PLAIN needs TLS or loopback)");
         }
         if (parts[0].equals(Mechanism.PLAIN.toString())) check(parts[1], parts[0]);
@@ -117,11 +117,12 @@ final class Authentication {
     private String whyNot() {
         if (!caller.user().isEmpty())
             return caller.who()
-                    + " or the password is not accepted; check both, or have a new password set with `larchmq user add`";
+                    + " failed authentication: invalid user name or password; check both, or have a new password"
+                    + " set with `larchmq user add`";
         if (origin.certificate() == null)
-            return "the broker does not take connections without a user name; give a user and a password";
-        return "the client's certificate stands for no user of the broker; give a user and a password, or check"
-                + " tls.userFromSubject and `larchmq user list`";
+            return "authentication is required: anonymous access is disabled; give a user and a password";
+        return "authentication failed: the client certificate maps to no user; give a user and a password,"
+                + " or check tls.userFromSubject and `larchmq user list`";
     }
 
     private void accept(String how) {
@@ -163,7 +164,7 @@ final class Authentication {
         private ProtocolException broken(ScramException e) {
             return refusal(
                     ErrorCode.AUTHENTICATION,
-                    "the SCRAM login has failed, because " + e.getMessage() + "; use a client that follows RFC 7677");
+                    "SCRAM authentication failed, because " + e.getMessage() + "; use a client that follows RFC 7677");
         }
     }
 }

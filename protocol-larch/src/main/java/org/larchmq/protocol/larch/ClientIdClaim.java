@@ -21,7 +21,7 @@ final class ClientIdClaim {
         if (hasEnded) throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "the connection has ended");
         if (!taken.isEmpty()) {
             throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, "the connection has the client id '" + taken + "' already");
+                    ErrorCode.ILLEGAL_STATE, "the connection already has the client id '" + taken + "'");
         }
         if (wanted.isEmpty()) throw new ProtocolException(ErrorCode.INVALID_CLIENT_ID, "the client id is empty");
         if (!all.take(Names.checkClientId(wanted))) {

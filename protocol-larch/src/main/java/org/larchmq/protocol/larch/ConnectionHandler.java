@@ -76,7 +76,7 @@ final class ConnectionHandler extends LastHandler {
         handshakeTimeout = tasks.executeLater(
                 () -> {
                     if (stage != Stage.OPEN && stage != Stage.CLOSED) {
-                        fatal(ErrorCode.PROTOCOL, "the client did not log in within network.handshakeTimeout");
+                        fatal(ErrorCode.PROTOCOL, "the client did not authenticate within network.handshakeTimeout");
                     }
                 },
                 endpoint.settings().handshakeTimeoutMillis());
@@ -362,7 +362,7 @@ final class ConnectionHandler extends LastHandler {
     /** Closes the connection when it was silent for longer than allowed. */
     void closeIfSilent(long nowNanos, long longestSilenceNanos) {
         if (stage == Stage.OPEN && nowNanos - input.lastReadNanos() > longestSilenceNanos) {
-            LOG.warn("LMQ208 {} was silent for too long and is closed", this);
+            LOG.warn("LMQ208 {} missed its heartbeats and is disconnected", this);
             context.close();
         }
     }

@@ -87,13 +87,14 @@ final class ConnectionInput {
         }
         patience.partArrived(lastReadNanos);
         if (connection.isLoggingIn()) {
-            connection.fatal(ErrorCode.PROTOCOL, "a client has to wait for WELCOME before it sends on");
+            connection.fatal(ErrorCode.PROTOCOL, "a client must wait for WELCOME before it sends further frames");
         } else if (mayKeep(bytes) && endpoint.memory().keep(bytes)) {
             keptBytes = bytes;
             shardSide.showLife();
         } else {
             connection.fatal(
-                    ErrorCode.LIMIT_REACHED, "too many clients have sent a large frame in part only; try again later");
+                    ErrorCode.LIMIT_REACHED,
+                    "too many clients have incomplete large frames in flight; try again later");
         }
     }
 

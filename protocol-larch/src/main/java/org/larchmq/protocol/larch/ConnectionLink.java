@@ -176,7 +176,7 @@ final class ConnectionLink implements SessionOutput {
     /** Sends the head; the body follows as the client takes it, and nothing else is delivered meanwhile. */
     private void deliverLarge(
             int consumerId, long sequence, int count, MessageRef message, Trail trail, DeliveryDetails details) {
-        if (large != null) throw new IllegalStateException("a large message is under way already");
+        if (large != null) throw new IllegalStateException("a large message is already in flight");
         LargeDelivery next = new LargeDelivery(consumerId, sequence, bodies.open(message));
         isAwaited = true;
         deliveries.addHead(next, count, message, trail, details);

@@ -98,9 +98,9 @@ public final class Endpoint implements AutoCloseable {
         this.maxConnections = Math.min(wanted, openFiles.connections());
         if (limitedByOpenFiles) {
             LOG.warn(
-                    "LMQ210 network.maxConnections is {}, but the process may have {} files and connections open (ulimit -n):"
-                            + " {} connections are taken, so that the store keeps what it needs. Raise the limit of"
-                            + " open files or lower network.maxConnections",
+                    "LMQ210 network.maxConnections is {}, but the process may have {} files and connections open"
+                            + " (ulimit -n): {} connections are accepted, to reserve file descriptors for the store. Raise"
+                            + " the limit of open files or lower network.maxConnections",
                     wanted,
                     openFiles.most(),
                     maxConnections);
@@ -227,7 +227,10 @@ public final class Endpoint implements AutoCloseable {
         int left = open.decrementAndGet();
         if (saidThatFull && left < maxConnections - maxConnections / 10) {
             saidThatFull = false;
-            LOG.warn("LMQ212 Connections are taken again: there are {}, at most {} are taken", left, maxConnections);
+            LOG.warn(
+                    "LMQ212 Connections are accepted again: there are {}, at most {} are allowed",
+                    left,
+                    maxConnections);
         }
         connections.remove(connection);
         if (connectionId != 0) connectionIds.remove(new Reconnecting(connection.identity(), connectionId), connection);
@@ -245,7 +248,7 @@ public final class Endpoint implements AutoCloseable {
                 ? "the broker has " + maxConnections + " connections, which is all that the limit of open files of its"
                         + " process permits; close some, or raise that limit (ulimit -n)"
                 : "the broker has " + maxConnections
-                        + " connections, which is network.maxConnections; close some or raise it";
+                        + " connections, the maximum (network.maxConnections); close some or raise it";
     }
 
     Logins logins() {
@@ -338,13 +341,13 @@ public final class Endpoint implements AutoCloseable {
                 turns.waiting(),
                 open.get(),
                 "",
-                "those that want much share " + Turns.SHARED_NANOS / 1000 + " us of each turn"));
+                "busy ones share " + Turns.SHARED_NANOS / 1000 + " us of each event loop iteration"));
         budgets.add(new Budget(
                 "addresses whose logins are delayed",
                 loginDelays.delayedAddresses(turns.nowNanos()),
                 LoginDelays.ADDRESS_LIMIT,
                 "",
-                "their connections keep breaking off"));
+                "their connections keep dropping"));
         return budgets;
     }
 

@@ -22,7 +22,7 @@ final class GroupIdLimit {
         int bytes = excessiveLength(new ByteReader().reset(buffer, from, from + propertyBytes));
         if (bytes == 0) return;
         String reason = "a message has a " + GroupId.PROPERTY + " of " + bytes + " bytes, and at most "
-                + GroupId.MOST_BYTES + " are possible; use a shorter one";
+                + GroupId.MOST_BYTES + " are allowed; use a shorter one";
         throw ProtocolException.malformed(reason);
     }
 

@@ -53,7 +53,7 @@ final class LarchSession {
         if (compression.isIn(compressions)) return;
         throw new ProtocolException(
                 ErrorCode.UNSUPPORTED,
-                "a message is compressed with " + compression.text() + "; on this connection is permitted: "
+                "a message is compressed with " + compression.text() + "; this connection allows: "
                         + Compression.text(compressions) + " (network.compression)");
     }
 

@@ -31,7 +31,7 @@ final class LargeDelivery implements AutoCloseable {
             part = body.next();
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-            LOG.error("LMQ125 Part of the body of a large message is damaged, it is not delivered: {}", e.getMessage());
+            LOG.error("LMQ125 Part of the body of a large message is corrupt, it is not delivered: {}", e.getMessage());
             return false;
         }
         int mark = out.beginFrame(FrameType.DELIVER_PART);

@@ -37,7 +37,7 @@ final class Producers {
         if (idByIndex.size() >= LIMIT) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "a connection has " + LIMIT + " producers; close those that are not needed any more");
+                    "a connection has " + LIMIT + " producers; close those that are no longer needed");
         }
         reserve.accept(idByIndex.size() + 1);
         long id = identity.producerId(index);

@@ -23,7 +23,7 @@ final class RequestFailures {
         } else if (store.error().isPassing()) {
             connection.fatal(
                     ErrorCode.DISK_FULL,
-                    "the log has no room for what was asked: " + store.error().cause() + "; "
+                    "not enough disk space for the request: " + store.error().cause() + "; "
                             + store.error().remedy());
         } else {
             endpoint.shardFailed(failure);

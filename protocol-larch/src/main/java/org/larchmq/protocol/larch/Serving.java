@@ -48,7 +48,7 @@ public sealed interface Serving {
         public Serving forClient(boolean isEncrypted) {
             BrokerAddress address = isEncrypted ? tlsLeader : leader;
             if (address != null) return new Elsewhere(epoch, address);
-            return new Nobody("this broker does not lead its cluster; connect to "
+            return new Nobody("this broker is not the leader; connect to "
                     + (isEncrypted ? "tcp://" + leader : "tls://" + tlsLeader));
         }
     }

@@ -250,10 +250,12 @@ final class ShardSide {
         boolean isWanted = endpoint.memory().isOutputFull() || isDiskShort && open.holdsLog();
         if (patience.isOutputStuck(open.takenBytes(), open.waitingBytes(), allTakenAtNanos, nowNanos) && isWanted) {
             LOG.warn(
-                    "LMQ214 {} is closed: it does not read, and {} bytes wait for it", connection, open.waitingBytes());
+                    "LMQ214 {} is disconnected as a slow consumer: {} bytes of output are pending",
+                    connection,
+                    open.waitingBytes());
             connection.close();
         } else if (patience.isPartLate(nowNanos) && endpoint.memory().isInputShort()) {
-            LOG.warn("LMQ215 {} is closed: it has sent part of a large frame, and not the rest", connection);
+            LOG.warn("LMQ215 {} is disconnected: it did not complete a large frame", connection);
             connection.close();
         }
     }

@@ -28,7 +28,7 @@ final class Strangers {
     private static final int TLS_HANDSHAKE_VERSION_3 = 0x1603;
 
     /** What a client is told that speaks the protocol, on a port for TLS. */
-    static final String WITHOUT_TLS = "this port speaks TLS; connect with tls:// in place of tcp://";
+    static final String WITHOUT_TLS = "this port requires TLS; connect with tls:// instead of tcp://";
 
     private Strangers() {}
 
@@ -42,14 +42,14 @@ final class Strangers {
             return new ProtocolException(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "a frame of " + length + " bytes; at most " + maxFrameBytes
-                            + " are taken, larger messages come in parts (limits.maxMessage)");
+                            + " are allowed, larger messages come in parts (limits.maxMessage)");
         }
         String stranger = isFirst ? describe(length) : null;
         return ProtocolException.malformed(
                 stranger != null
                         ? stranger
                         : "a frame of " + length
-                                + " bytes; this is a LarchMQ broker, is the client one of another protocol?");
+                                + " bytes; this is a LarchMQ broker, does the client use another protocol?");
     }
 
     /** Returns what TLS has found wrong with a connection; null when something else was. */
@@ -61,14 +61,14 @@ final class Strangers {
     /** Says what to do about it, for example as the reason of a refusal; null when the protocol is not known. */
     static String describe(int firstFourBytes) {
         if (firstFourBytes >>> 16 == TLS_HANDSHAKE_VERSION_3) {
-            return "this is a TLS handshake, and this port speaks no TLS; connect to network.tlsPort, or with tcp://";
+            return "this is a TLS handshake, and this port does not use TLS; connect to network.tlsPort, or with tcp://";
         }
         String protocol = protocolOf(firstFourBytes);
         if (protocol == null) return null;
         String remedy = protocol.equals(HTTP)
                 ? "the console, the HTTP API and the metrics are on its admin.port, usually 5681"
                 : "connect with a LarchMQ client, or to another port";
-        return "this is " + protocol + ", and this port is of a LarchMQ broker; " + remedy;
+        return "this is " + protocol + ", and this port belongs to a LarchMQ broker; " + remedy;
     }
 
     /** Whether the peer is a browser or the like, which shows only an answer in HTTP. */

@@ -31,13 +31,13 @@ public final class ConnectionMemory {
         if (bytes > 0 && now >= mostOutputBytes && !saidThatFull) {
             saidThatFull = true;
             LOG.warn(
-                    "LMQ216 {} bytes wait until clients read them, which is all that connections may take: who does not read"
-                            + " gets nothing more, and is closed when that lasts. Find out why clients do not read, or"
-                            + " raise -XX:MaxDirectMemorySize",
+                    "LMQ216 {} bytes of output are pending, the maximum for all connections: slow consumers get"
+                            + " no more output, and are disconnected if that persists. Find out why clients do not read,"
+                            + " or raise -XX:MaxDirectMemorySize",
                     now);
         } else if (saidThatFull && now < mostOutputBytes / 2) {
             saidThatFull = false;
-            LOG.warn("LMQ217 {} bytes wait until clients read them: connections get their output again", now);
+            LOG.warn("LMQ217 {} bytes of output are pending: output to connections has resumed", now);
         }
     }
 

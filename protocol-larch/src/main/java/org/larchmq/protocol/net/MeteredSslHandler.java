@@ -93,7 +93,7 @@ final class MeteredSslHandler extends SslHandler {
         int before = in.readableBytes();
         if (before > MAX_UNREAD_BYTES) {
             in.skipBytes(before);
-            throw new SSLException("the client sends on without waiting for the handshake");
+            throw new SSLException("the client sends data without waiting for the handshake");
         }
         hasData = false;
         super.decode(context, in, out);

@@ -129,7 +129,7 @@ public final class EndpointActivation implements Work {
                 lock.unlock();
             }
             // a broker that drops each connection must not be flooded
-            failed("the connection was lost, or the broker ended the consumer", null);
+            failed("the connection was lost, or the broker closed the consumer", null);
             return;
         }
         try {
@@ -196,15 +196,15 @@ public final class EndpointActivation implements Work {
             if (attempts++ == reconnecting.maxAttempts()) {
                 LOG.log(
                         Level.ERROR,
-                        "LMQ703 " + what + ", and gives up (maxReconnectAttempts=" + reconnecting.maxAttempts()
-                                + "); deploy its application again when this is resolved: " + why,
+                        "LMQ703 " + what + ", and stops retrying (maxReconnectAttempts=" + reconnecting.maxAttempts()
+                                + "); redeploy its application when this is resolved: " + why,
                         cause);
                 return;
             }
             boolean isNew = loggedCauses.add(kindOf(cause));
             LOG.log(
                     isNew ? Level.WARNING : Level.DEBUG,
-                    "LMQ702 " + what + " now, and tries again at least every " + reconnecting.maxDelayMillis() + " ms: "
+                    "LMQ702 " + what + " now, and retries at least every " + reconnecting.maxDelayMillis() + " ms: "
                             + why,
                     cause);
             pause();

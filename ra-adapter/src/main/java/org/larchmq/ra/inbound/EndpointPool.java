@@ -88,7 +88,7 @@ final class EndpointPool implements ServerSessionPool {
         try {
             source.takeBack(from.getSession());
         } catch (JMSException e) {
-            LOG.log(Level.DEBUG, "A message goes back with its lost connection", e);
+            LOG.log(Level.DEBUG, "A message is requeued because its connection was lost", e);
         }
     }
 

@@ -44,10 +44,10 @@ public record Subscription(
         Object found = lookup.find();
         if (type.isInstance(found)) return type.cast(found);
         if (found instanceof Destination) {
-            throw new NamingException("destinationLookup=" + lookup + " leads to " + found + ", which contradicts"
-                    + " destinationType=" + type.getName() + "; correct one of the two");
+            throw new NamingException("destinationLookup=" + lookup + " resolves to " + found
+                    + ", which contradicts destinationType=" + type.getName() + "; correct one of the two");
         }
-        throw new NamingException("destinationLookup=" + lookup + " leads to a "
+        throw new NamingException("destinationLookup=" + lookup + " resolves to a "
                 + (found == null ? null : found.getClass().getName()) + " and not to a queue or topic");
     }
 
@@ -65,7 +65,7 @@ public record Subscription(
 
     ConnectionConsumer open(XAConnection connection, Destination from, ServerSessionPool pool) throws JMSException {
         if (isDurable && !(from instanceof Topic)) {
-            throw new JMSException("subscriptionDurability=Durable needs a topic, and " + from + " is none");
+            throw new JMSException("subscriptionDurability=Durable needs a topic, and " + from + " is not one");
         }
         if (subscriptionName == null || !(from instanceof Topic topic)) {
             return connection.createConnectionConsumer(from, selector, pool, maxMessages);

@@ -145,12 +145,12 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
 
     @Override
     public ExceptionListener getExceptionListener() throws JMSException {
-        throw Forbidden.call("getExceptionListener()", "the server watches its connections");
+        throw Forbidden.call("getExceptionListener()", "the application server monitors its connections");
     }
 
     @Override
     public void setExceptionListener(ExceptionListener listener) throws JMSException {
-        throw Forbidden.call("setExceptionListener()", "the server watches its connections");
+        throw Forbidden.call("setExceptionListener()", "the application server monitors its connections");
     }
 
     @Override

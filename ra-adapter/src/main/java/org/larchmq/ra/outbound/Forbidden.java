@@ -11,6 +11,6 @@ final class Forbidden {
     /** @param instead what to do instead */
     static IllegalStateException call(String method, String instead) {
         return new IllegalStateException(
-                method + " is not for applications in a server (Jakarta EE platform, section 6.7); " + instead);
+                method + " is not allowed in an application server (Jakarta EE platform, section 6.7); " + instead);
     }
 }

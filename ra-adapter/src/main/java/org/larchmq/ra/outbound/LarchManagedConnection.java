@@ -97,7 +97,7 @@ final class LarchManagedConnection implements ManagedConnection {
     @Override
     public void associateConnection(Object handle) throws ResourceException {
         if (!(handle instanceof ConnectionHandle own)) {
-            throw new ResourceException("the handle is another resource adapter's: " + handle);
+            throw new ResourceException("the handle belongs to another resource adapter: " + handle);
         }
         LarchManagedConnection before = own.moveTo(this);
         if (before != null) before.handles.remove(own);
@@ -130,7 +130,7 @@ final class LarchManagedConnection implements ManagedConnection {
             ReusableConnection.of(connection).reset();
             watch();
         } catch (JMSException e) {
-            throw new ResourceException("the connection cannot be used again: " + e.getMessage(), e);
+            throw new ResourceException("the connection cannot be reused: " + e.getMessage(), e);
         }
     }
 

@@ -82,7 +82,7 @@ public class LarchManagedConnectionFactory
     @Override
     public void setResourceAdapter(ResourceAdapter owner) throws ResourceException {
         if (!(owner instanceof LarchResourceAdapter own)) {
-            throw new ResourceException("the resource adapter is another one: "
+            throw new ResourceException("not a LarchMQ resource adapter: "
                     + (owner == null ? null : owner.getClass().getName()));
         }
         adapter = own;

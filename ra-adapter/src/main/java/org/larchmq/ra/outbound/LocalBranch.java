@@ -50,7 +50,7 @@ final class LocalBranch implements LocalTransaction {
 
     @Override
     public void begin() throws ResourceException {
-        if (branch != null) throw new LocalTransactionException("a local transaction has begun already");
+        if (branch != null) throw new LocalTransactionException("a local transaction has already begun");
         Xid next = new LocalXid(UUID.randomUUID());
         run("begin", next, xid -> resource.start(xid, XAResource.TMNOFLAGS));
         branch = next;

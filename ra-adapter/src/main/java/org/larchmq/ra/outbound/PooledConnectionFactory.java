@@ -54,7 +54,7 @@ public final class PooledConnectionFactory
 
     /** Finds the broker's refusal, which servers wrap in exceptions of their own. */
     private static JMSException translate(ResourceException e) {
-        String what = "the server gives no connection: ";
+        String what = "the application server could not allocate a connection: ";
         Throwable cause = e;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
             if (cause instanceof JMSSecurityException refusal) {

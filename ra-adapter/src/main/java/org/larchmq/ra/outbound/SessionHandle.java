@@ -297,8 +297,9 @@ final class SessionHandle implements QueueSession, TopicSession, ContextSession 
 
     private void checkTransacted(String call) throws JMSException {
         if (getTransacted()) return;
-        throw new IllegalStateException(call + " needs a transacted session, and this one sends and acknowledges at"
-                + " once; begin and end a transaction of the server instead");
+        throw new IllegalStateException(
+                call + " needs a transacted session, and this one sends and acknowledges at once; begin and end a"
+                        + " JTA transaction instead");
     }
 
     // For servers.

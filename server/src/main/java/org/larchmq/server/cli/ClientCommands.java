@@ -53,20 +53,19 @@ final class ClientCommands {
         @Option(
                 names = "--url",
                 paramLabel = "URL",
-                description =
-                        "The broker's messaging address; " + LOCAL_URL + " if not given and no context is current.")
+                description = "The broker's messaging URL. Default: " + LOCAL_URL + ", unless a context is current.")
         private String url;
 
         @Option(
                 names = "--user",
                 paramLabel = "USER",
-                description = "Who logs in; the password is asked for, or taken from LARCHMQ_PASSWORD.")
+                description = "User name. The password is prompted for, or read from LARCHMQ_PASSWORD.")
         private String user;
 
         @Option(
                 names = "--data",
                 paramLabel = "DIR",
-                description = "The broker's data directory, in place of --url and --user.")
+                description = "The broker's data directory, instead of --url and --user.")
         private Path directory;
 
         @Override
@@ -129,7 +128,7 @@ final class ClientCommands {
         @Parameters(
                 index = "1..*",
                 paramLabel = "TEXT",
-                description = "The bodies; the lines of standard input if not given.")
+                description = "Message bodies. Default: one message per line of standard input.")
         private List<String> texts;
 
         @Option(names = "--properties", paramLabel = "NAME=VALUE", description = "A string property; may be repeated.")
@@ -161,16 +160,19 @@ final class ClientCommands {
 
     @Command(
             name = "receive",
-            description = "Take text messages as a JMS client, and print them.",
+            description = "Consume text messages as a JMS client, and print them.",
             mixinStandardHelpOptions = true)
     static final class Receive extends Connected {
-        @Option(names = "--count", paramLabel = "N", description = "How many; 1 if not given.")
+        @Option(names = "--count", paramLabel = "N", description = "Number of messages. Default: 1.")
         private String count = "1";
 
-        @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for each; 5 if not given.")
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                description = "Timeout per message, in seconds or as a duration such as 2min. Default: 5.")
         private String timeout = "5";
 
-        @Option(names = "--selector", paramLabel = "SELECTOR", description = "Only messages that match.")
+        @Option(names = "--selector", paramLabel = "SELECTOR", description = "JMS message selector.")
         private String selector;
 
         /** A message is acknowledged only when it was printed. */
@@ -183,16 +185,16 @@ final class ClientCommands {
                 Message message = consumer.receive(1000L * seconds);
                 if (message == null)
                     throw new IOException(
-                            "no message came within " + seconds + " s. Remedy: raise --timeout, or lower --count");
+                            "no message arrived within " + seconds + " s. Remedy: raise --timeout, or lower --count");
                 if (!(message instanceof TextMessage text)) {
                     throw new IOException(
                             message.getJMSMessageID()
-                                    + " is no text message, and was given back. Remedy: look at it with 'larchmq message browse'");
+                                    + " is not a text message, and was requeued. Remedy: inspect it with 'larchmq message browse'");
                 }
                 String body = Objects.requireNonNullElse(text.getText(), "");
                 out.println(System.console() == null ? body : Tables.printable(body));
                 if (out.checkError() || System.out.checkError())
-                    throw new IOException("standard output is closed; the last message was given back");
+                    throw new IOException("standard output is closed; the last message was requeued");
                 message.acknowledge();
             }
             return ExitCodes.OK;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "config",
-        description = "Show the value of every setting and where it comes from, after checking all of them.",
+        description = "Validate the configuration, and show the value and source of every setting.",
         mixinStandardHelpOptions = true)
 final class ConfigCommand implements Callable<Integer> {
     @Spec

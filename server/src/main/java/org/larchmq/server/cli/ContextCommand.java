@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 /** {@code larchmq context}. */
 @Command(
         name = "context",
-        description = "Name brokers on other machines, and log in to them.",
+        description = "Manage saved logins to remote brokers.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 final class ContextCommand {
@@ -25,27 +25,27 @@ final class ContextCommand {
 
     @Command(
             name = "add",
-            description =
-                    "Log in to a broker, and make it the current one. The password is asked for, or taken from LARCHMQ_PASSWORD.",
+            description = "Log in to a broker and make it the current context. The password is prompted for, or read"
+                    + " from LARCHMQ_PASSWORD.",
             mixinStandardHelpOptions = true)
     void add(
-            @Parameters(paramLabel = "NAME", description = "Your name for the broker.") String name,
+            @Parameters(paramLabel = "NAME", description = "Name of the new context.") String name,
             @Option(
                             names = "--url",
                             paramLabel = "URL",
                             required = true,
-                            description = "Such as https://mq.example.org:5681")
+                            description = "The broker's admin URL, such as https://mq.example.org:5681")
                     String url,
             @Option(
                             names = "--user",
                             paramLabel = "USER",
                             defaultValue = "",
-                            description = "Who logs in; the certificate's user if not given.")
+                            description = "User name. Default: the user of the client certificate.")
                     String user,
             @Option(
                             names = "--trust",
                             paramLabel = "FILE",
-                            description = "Certificates to trust, in place of the JVM's.")
+                            description = "Trusted CA certificates. Default: the JVM's trust store.")
                     Path trust,
             @Option(names = "--certificate", paramLabel = "FILE", description = "Your client certificate.")
                     Path certificate,
@@ -61,7 +61,7 @@ final class ContextCommand {
             throw new CommandException(
                     ExitCodes.USAGE,
                     "the password and the token would travel unencrypted to " + url
-                            + ". Remedy: write https://, or add --insecure if nobody else can read that network");
+                            + ". Remedy: write https://, or add --insecure if the network is trusted");
         }
         if (key != null && certificate == null)
             throw new CommandException(ExitCodes.USAGE, "--key is given alone. Remedy: add --certificate");
@@ -88,10 +88,10 @@ final class ContextCommand {
         spec.commandLine().getOut().println("Commands without --data now go to '" + name + "'");
     }
 
-    @Command(name = "remove", description = "Forget a context, and log out.", mixinStandardHelpOptions = true)
+    @Command(name = "remove", description = "Remove a context, and log out.", mixinStandardHelpOptions = true)
     void remove(@Parameters(paramLabel = "NAME", description = "The context.") String name) throws IOException {
         boolean isLoggedOut = Contexts.load().remove(name);
-        String note = isLoggedOut ? "" : "; its token was not logged out, and ends by itself within 12 hours";
+        String note = isLoggedOut ? "" : "; its token was not revoked, and expires within 12 hours";
         spec.commandLine().getOut().println("Removed context '" + name + "'" + note);
     }
 

@@ -59,7 +59,7 @@ final class Contexts {
             Json.readObject(Files.readAllBytes(contexts.file))
                     .forEach((name, fields) -> contexts.read(name, Json.object(fields)));
         } catch (RuntimeException e) {
-            throw new IOException(contexts.file + " is damaged. Remedy: delete it, and add the contexts again", e);
+            throw new IOException(contexts.file + " is corrupt. Remedy: delete it, and add the contexts again", e);
         }
         return contexts;
     }
@@ -142,7 +142,8 @@ final class Contexts {
         if (chosen == null && current.isEmpty()) {
             throw new CommandException(
                     ExitCodes.USAGE,
-                    "no broker is named. Remedy: give --data DIR, or run 'larchmq context add NAME --url URL --user USER'");
+                    "no broker is specified. Remedy: give --data DIR, or run 'larchmq context add NAME --url URL"
+                            + " --user USER'");
         }
         String name = chosen == null ? current : chosen;
         try {

@@ -41,7 +41,7 @@ final class DeprecatedSyntax implements IParameterPreprocessor {
         }
         if (words.size() < 2 || options.stream().noneMatch(option -> option.startsWith(DATA))) return false;
         if (stack.peek().equals("transactions") && stack.get(stack.size() - 2).startsWith(DATA)) {
-            warn(command, "--data before the action is deprecated; put it last");
+            printWarning(command, "--data before the action is deprecated; put it last");
             stack.clear();
             stack.addAll(words);
             stack.addAll(options);
@@ -49,13 +49,13 @@ final class DeprecatedSyntax implements IParameterPreprocessor {
         }
         if (System.console() == null
                 && UNCONFIRMED.matcher(String.join(" ", words)).matches()) {
-            warn(command, "running this command in a script without --yes is deprecated");
+            printWarning(command, "running this command in a script without --yes is deprecated");
             stack.add(0, "--yes");
         }
         return false;
     }
 
-    static void warn(CommandSpec command, String text) {
+    static void printWarning(CommandSpec command, String text) {
         command.commandLine().getErr().println("larchmq: warning: " + text);
     }
 }

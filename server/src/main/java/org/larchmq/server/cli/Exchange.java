@@ -79,14 +79,14 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
             command.getErr()
                     .println(
                             latest == begun
-                                    ? "Job " + job.id() + " goes on if you press Ctrl-C; 'larchmq job cancel "
-                                            + job.id() + "' ends it"
+                                    ? "Job " + job.id() + " continues if you press Ctrl-C; 'larchmq job cancel "
+                                            + job.id() + "' cancels it"
                                     : "%,d of at most %,d messages, %,d a second"
                                             .formatted(job.done(), job.atMost(), job.perSecond()));
             latest = client.call("job show", Map.of("id", job.id(), "wait", 2));
             if (!latest.get("started").equals(begun.get("started"))) {
-                throw new IOException("another broker leads now, and job " + job.id()
-                        + " was interrupted. Remedy: look at the queues, and start it again");
+                throw new IOException("the leader has changed, and job " + job.id()
+                        + " was interrupted. Remedy: check the queues, and start it again");
             }
             job = JobView.read(latest);
         }

@@ -28,7 +28,7 @@ public final class LarchCommand implements Runnable {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
-    @Option(names = "--debug", scope = ScopeType.INHERIT, description = "On an error, show the stack trace too.")
+    @Option(names = "--debug", scope = ScopeType.INHERIT, description = "Show stack traces on errors.")
     private boolean debug;
 
     private LarchCommand() {}
@@ -65,7 +65,7 @@ public final class LarchCommand implements Runnable {
         PrintWriter err = command.getErr();
         Optional<String> unknown = isAboutAWord(e) ? Optional.empty() : unknownOption(command, arguments);
         String mistake = e instanceof CommandLine.MaxValuesExceededException
-                ? "one of --data and --seed is to be given, and once"
+                ? "specify exactly one of --data and --seed"
                 : firstLine(e.getMessage());
         if (isAboutAWord(e) && !command.getSubcommands().isEmpty()) {
             mistake = "there is no command '"
@@ -118,7 +118,7 @@ public final class LarchCommand implements Runnable {
     private int failed(Exception e, CommandLine command, ParseResult parsed) {
         PrintWriter err = command.getErr();
         boolean expected = e.getMessage() != null && !isMistakeOfOurs(e);
-        String said = expected ? e.getMessage() : "unexpected " + e + "; --debug shows where";
+        String said = expected ? e.getMessage() : "unexpected " + e + "; --debug shows the stack trace";
         err.println("larchmq: " + MissingJar.explain(e).orElse(said));
         if (debug) e.printStackTrace(err);
         if (e instanceof CommandException known) return known.exitCode();

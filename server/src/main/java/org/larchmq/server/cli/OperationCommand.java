@@ -62,8 +62,9 @@ final class OperationCommand implements Callable<Integer> {
                 .abbreviateSynopsis(true);
         for (Parameter<?> each : operation.parameters()) if (!fixed.containsKey(each.name())) add(each);
         if (operation.effect() == Operation.Effect.DESTROYS)
-            spec.addOption(
-                    OptionSpec.builder("-y", "--yes").description("Do not ask.").build());
+            spec.addOption(OptionSpec.builder("-y", "--yes")
+                    .description("Do not ask for confirmation.")
+                    .build());
         spec.addMixin("target", CommandSpec.forAnnotatedObject(target));
         spec.addMixin("output", CommandSpec.forAnnotatedObject(output));
         spec.addOption(OptionSpec.builder("-h", "--help")

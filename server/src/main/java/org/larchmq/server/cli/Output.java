@@ -17,7 +17,7 @@ final class Output {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "One of ${COMPLETION-CANDIDATES}; table if not given.")
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: table.")
     private Format format = Format.table;
 
     boolean isForPeople() {

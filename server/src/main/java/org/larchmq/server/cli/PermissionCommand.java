@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "permission",
         description = {
-            "Grant, revoke, list or test permissions on destinations.",
-            "Only what is granted is allowed. A change is in force within a second, for open connections too."
+            "Manage authorization: grant, revoke, list or test permissions on destinations.",
+            "Anything not granted is denied. Changes take effect within a second, also on open connections."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -36,13 +36,14 @@ final class PermissionCommand extends GroupCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "PERMISSIONS",
-                description = "send, consume, browse, create, delete or manage, with commas between them; or all.")
+                description = "Comma-separated list of send, consume, browse, create, delete and manage; or all.")
         private String permissions;
 
         @Parameters(
                 index = "2",
                 paramLabel = "PATTERN",
-                description = "Such as 'orders.*' (one word), 'orders.#' (the rest) or 'queue://inbox.$${user}'.")
+                description = "Such as 'orders.*' (one word), 'orders.>' (one or more), 'orders.#' (zero or more) or"
+                        + " 'queue://inbox.$${user}'.")
         private String pattern;
 
         final Grant grant() {
@@ -52,8 +53,8 @@ final class PermissionCommand extends GroupCommand {
         /** Whoever tries permissions out on the broker's machine would otherwise believe that they have no effect. */
         final void noteOpenLoopback(AccessRules rules) {
             if (!rules.role(Role.LOOPBACK).equals(AccessRules.FRESH.role(Role.LOOPBACK))) return;
-            say("Clients on the broker's machine may still do everything. To end that: larchmq permission revoke"
-                    + " loopback all '#'");
+            say("Clients on the broker's machine still have all permissions. To revoke them: larchmq"
+                    + " permission revoke loopback all '#'");
         }
     }
 
@@ -72,7 +73,7 @@ final class PermissionCommand extends GroupCommand {
 
     @Command(
             name = "revoke",
-            description = "Take back permissions that were granted with the same pattern.",
+            description = "Revoke permissions that were granted with the same pattern.",
             mixinStandardHelpOptions = true)
     static final class Revoke extends OnRule {
         @Override
@@ -100,12 +101,12 @@ final class PermissionCommand extends GroupCommand {
     @Command(
             name = "test",
             description = {
-                "Say whether a user may do something, and which rule decides.",
+                "Check whether a user has a permission, and show the matching rule.",
                 "Exits with 0 when it is allowed from any machine, otherwise with 1."
             },
             mixinStandardHelpOptions = true)
     static final class Try extends RulesCommand {
-        @Parameters(index = "0", paramLabel = "USER", description = "The user's name; '' for a client without one.")
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name; '' for an anonymous client.")
         private String user;
 
         @Parameters(index = "1", paramLabel = "PERMISSION", description = "One permission, such as send.")

@@ -40,7 +40,8 @@ final class PortStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws NamingException, JMSException {
-        DeprecatedSyntax.warn(spec, "status --port is deprecated and shows no statistics; use --data or --context");
+        DeprecatedSyntax.printWarning(
+                spec, "status --port is deprecated and shows no statistics; use --data or --context");
         String url = "tcp://" + new BrokerAddress(host, Numbers.port("--port", port));
         String password = user.isEmpty() ? "" : System.getenv().getOrDefault("LARCHMQ_PASSWORD", "");
         try {

@@ -21,8 +21,8 @@ final class Prompts {
         if (System.console() == null)
             throw new CommandException(
                     ExitCodes.USAGE,
-                    "this cannot be taken back, and there is no terminal to ask on. Remedy: add --yes");
-        String answer = System.console().readLine("Go on? [y/N] ");
+                    "this cannot be undone, and there is no terminal to confirm on. Remedy: add --yes");
+        String answer = System.console().readLine("Continue? [y/N] ");
         if (answer == null || !answer.strip().matches("(?i)y(es)?"))
             throw new CommandException(ExitCodes.FAILED, "nothing was changed");
     }

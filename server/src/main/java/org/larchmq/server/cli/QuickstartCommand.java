@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "quickstart",
         description = {
-            "Show what LarchMQ does: send orders, kill the broker, start it again, receive what is left.",
-            "With --cluster: run three brokers, and kill the one that leads while orders are sent.",
+            "Run a demo: send orders, kill the broker, restart it, and receive the remaining orders.",
+            "With --cluster: run three brokers, and kill the leader while orders are sent.",
             "Uses a temporary directory and free ports, and leaves nothing behind."
         },
         mixinStandardHelpOptions = true)

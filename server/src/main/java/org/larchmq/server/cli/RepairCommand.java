@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "repair",
         description = {
-            "Give up the damaged ranges of a stopped broker's commit log, so that it starts again.",
-            "What was in them is lost for good, and is listed; everything else is kept. Copy the data directory first."
+            "Permanently discard corrupt ranges of a stopped broker's commit log, so that it can start.",
+            "The discarded ranges are listed; everything else is kept. Back up the data directory first."
         },
         mixinStandardHelpOptions = true)
 final class RepairCommand implements Callable<Integer> {
@@ -36,9 +36,8 @@ final class RepairCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-loss",
-            description =
-                    "Repair the log of a cluster's broker, when no other broker has it. The broker leaves its cluster"
-                            + " by that, and starts again after 'cluster recover'.")
+            description = "Repair a cluster member's log when no other replica has the data. This removes the broker"
+                    + " from its cluster; run 'cluster recover' before starting it.")
     private boolean acceptLoss;
 
     @Override
@@ -51,9 +50,9 @@ final class RepairCommand implements Callable<Integer> {
             if (store.isMember() && !acceptLoss) {
                 throw new CommandException(
                         ExitCodes.FAILED,
-                        "this broker belongs to a cluster, whose other brokers have what a repair would give up. Remedy: start"
-                                + " it, and they mend its log; if no other broker has the log, repeat this command with --accept-loss,"
-                                + " which takes this broker out of its cluster");
+                        "this broker belongs to a cluster, whose other brokers have the data that a repair would"
+                                + " discard. Remedy: start it, and they repair its log; if no other broker has the log, repeat"
+                                + " this command with --accept-loss, which takes this broker out of its cluster");
             }
             CommitLogSettings sizes = sizes(store.disk(), segmentSizeBytes);
             LogNeeds needs = store.needs(spec.commandLine().getOut()::println);
@@ -90,7 +89,7 @@ final class RepairCommand implements Callable<Integer> {
 
     private void report(LostRange range) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println("given up: [file=%s position=%d physicalOffset=%d bytes=%d]"
+        out.println("discarded: [file=%s position=%d physicalOffset=%d bytes=%d]"
                 .formatted(range.file(), range.filePosition(), range.physicalOffset(), range.bytes()));
         out.flush();
     }
@@ -99,8 +98,8 @@ final class RepairCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         int ranges = report.lost().size();
         String done = ranges == 0
-                ? "there was nothing to give up"
-                : ranges + (ranges == 1 ? " range was" : " ranges were") + " given up";
+                ? "there was nothing to discard"
+                : ranges + (ranges == 1 ? " range was" : " ranges were") + " discarded";
         String next = store.needsRecover()
                 ? "the broker has left its cluster, and starts again after: larchmq cluster recover --accept-loss --data "
                         + data.directory()

@@ -27,7 +27,7 @@ final class RoleCommand extends GroupCommand {
             boolean exists =
                     editor.rules().roles().stream().anyMatch(role -> role.name().equals(name));
             editor.addRole(name);
-            say(exists ? "Role '" + name + "' exists already" : "Added role '" + name + "'");
+            say(exists ? "Role '" + name + "' already exists" : "Added role '" + name + "'");
         }
     }
 
@@ -45,7 +45,7 @@ final class RoleCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "list", description = "List the roles, and who has them.", mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "List the roles and their users.", mixinStandardHelpOptions = true)
     static final class ListRoles extends RulesCommand {
         @Override
         void run(RuleEditor editor) throws IOException {

@@ -91,10 +91,10 @@ abstract class RulesCommand implements Callable<Integer> {
     abstract static class Removal extends RulesCommand {
         @Option(
                 names = {"-y", "--yes"},
-                description = "Do not ask.")
+                description = "Do not ask for confirmation.")
         private boolean isSure;
 
-        @Option(names = "--dry-run", description = "Only say what would happen.")
+        @Option(names = "--dry-run", description = "Show what would happen without changing anything.")
         private boolean isDryRun;
 
         /** Asks the person if that is needed, and returns whether to go on. */

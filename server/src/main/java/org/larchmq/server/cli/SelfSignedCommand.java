@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "self-signed",
         description = {
-            "Make a certificate for trying out TLS.",
-            "It is signed with its own key: clients trust it when they have a copy of the certificate, never of the key."
+            "Generate a self-signed TLS certificate for testing.",
+            "Clients need a copy of the certificate to trust it. Never share the private key."
         },
         mixinStandardHelpOptions = true)
 final class SelfSignedCommand implements Callable<Integer> {
@@ -40,7 +40,7 @@ final class SelfSignedCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         TlsFiles made = SelfSigned.write(directory.toAbsolutePath().normalize(), names, DAYS);
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Made a certificate for " + String.join(", ", names) + ", valid for " + DAYS + " days");
+        out.println("Generated a certificate for " + String.join(", ", names) + ", valid for " + DAYS + " days");
         out.println(
                 "Broker:  larchmq start --set tls.certificate=" + made.certificate() + " --set tls.key=" + made.key());
         out.println("Clients: tls://" + names.get(0) + "?trust=" + made.certificate());

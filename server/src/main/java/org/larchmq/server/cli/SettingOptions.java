@@ -15,7 +15,7 @@ final class SettingOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Configuration file; conf/larchmq.yaml of the distribution if not given.")
+            description = "Configuration file. Default: conf/larchmq.yaml of the distribution.")
     private Path file;
 
     @Option(
@@ -24,7 +24,7 @@ final class SettingOptions {
             description = "One setting, such as store.flush=async; may be repeated.")
     private List<String> settings = List.of();
 
-    @Option(names = "--port", paramLabel = "N", description = "Short for --set network.port=N; 0 takes any free one.")
+    @Option(names = "--port", paramLabel = "N", description = "Short for --set network.port=N; 0 picks a free port.")
     private String port;
 
     @Option(names = "--host", paramLabel = "H", description = "Short for --set network.host=H.")

@@ -12,18 +12,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "share-classes",
         description = {
-            "Make later starts faster: record the classes that a start needs, for the installed version of Java.",
-            "Run it once after installing LarchMQ, and after an update of Java. Writes one file into lib/, from which"
-                    + " starts take them; without a file that fits they are a little slower."
+            "Speed up startup by creating a class data sharing (CDS) archive for the installed Java version.",
+            "Run it after installing LarchMQ and after each Java update. The archive is written to lib/;"
+                    + " without a matching one, startup is slightly slower."
         },
         mixinStandardHelpOptions = true)
 final class ShareClassesCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--cluster",
-            description = "Record a broker of a cluster, which also shortens the pause when it first takes over.")
+    @Option(names = "--cluster", description = "Include the cluster classes, which also shortens the first failover.")
     private boolean forCluster;
 
     @Override
@@ -35,7 +33,7 @@ final class ShareClassesCommand implements Callable<Integer> {
         } catch (TrialException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
         }
-        spec.commandLine().getOut().println("Starts take their classes from " + archive + " from now on");
+        spec.commandLine().getOut().println("Created the class data sharing archive " + archive);
         return ExitCodes.OK;
     }
 

@@ -34,13 +34,13 @@ final class StartReport {
                         value -> value.key().name().startsWith("limits.")
                                 || value.key().name().equals("network.maxConnections")));
         String changed = text(configuration, value -> !value.origin().equals(Origin.DEFAULT));
-        LOG.info("Settings that are not the defaults: {}", changed.isEmpty() ? "none" : changed);
+        LOG.info("Non-default settings: {}", changed.isEmpty() ? "none" : changed);
     }
 
     private static void logProcess() {
         LOG.info(
-                "LarchMQ starts: process {}, Java {} ({}) on {} {}, {} processors, heap up to {} MiB, memory outside of it"
-                        + " up to {} MiB",
+                "LarchMQ is starting: process {}, Java {} ({}) on {} {}, {} processors, heap up to {} MiB,"
+                        + " direct memory up to {} MiB",
                 ProcessHandle.current().pid(),
                 System.getProperty("java.version"),
                 System.getProperty("java.vm.name"),
@@ -55,12 +55,12 @@ final class StartReport {
         Path directory = settings.dataDirectory().toAbsolutePath().normalize();
         if (settings.store().flush() == Flush.SYNC) {
             LOG.info(
-                    "Data directory {}; a confirmed persistent message survives a loss of power (store.flush=sync)",
+                    "Data directory {}; a confirmed persistent message survives power loss (store.flush=sync)",
                     directory);
         } else {
             LOG.info(
-                    "Data directory {}; a confirmed persistent message survives the death of the process, and not a loss"
-                            + " of power (store.flush=async, flushed every {} ms)",
+                    "Data directory {}; a confirmed persistent message survives a process crash, but not power"
+                            + " loss (store.flush=async, flushed every {} ms)",
                     directory,
                     settings.store().flushIntervalMillis());
         }
@@ -73,18 +73,18 @@ final class StartReport {
         if (!local.isEmpty()) LOG.info("Every client on this machine has {} (role loopback)", local);
         if (configuration.anonymousAllowed()) {
             LOG.info(
-                    "{} users in {}; clients that give no user name are let in too (security.anonymous=true)",
+                    "{} users in {}; anonymous access is enabled (security.anonymous=true)",
                     users,
                     usersFile.toAbsolutePath().normalize());
         } else if (users > 0) {
             LOG.info(
-                    "{} users in {}; nobody else is let in (security.anonymous=false)",
+                    "{} users in {}; authentication is required (security.anonymous=false)",
                     users,
                     usersFile.toAbsolutePath().normalize());
         } else {
             LOG.warn(
-                    "LMQ403 Nobody can log in: security.anonymous is false, and there are no users in {}. Remedy: larchmq user add"
-                            + " NAME --data DIR, which a running broker takes up",
+                    "LMQ403 No client can authenticate: security.anonymous is false, and there are no users in"
+                            + " {}. Remedy: larchmq user add NAME --data DIR (no restart needed)",
                     usersFile.toAbsolutePath().normalize());
         }
     }

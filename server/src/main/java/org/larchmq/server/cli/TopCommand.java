@@ -32,10 +32,13 @@ final class TopCommand implements Callable<Integer> {
     @Mixin
     private BrokerTarget target;
 
-    @Option(names = "--sort", paramLabel = "FIGURE", description = "As for 'destination list'; unsettled if not given.")
+    @Option(
+            names = "--sort",
+            paramLabel = "FIGURE",
+            description = "Sort order, as for 'destination list'. Default: unsettled.")
     private String sort = "unsettled";
 
-    @Option(names = "--count", paramLabel = "N", description = "End after so many screens.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after this many refreshes.")
     private String count;
 
     private Map<Object, Map<String, Object>> countsBefore = Map.of();

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "user",
         description = {
-            "Add, change, remove or list the users of a broker.",
-            "A change is in force within a second, for open connections too."
+            "Manage authentication and quotas: add, change, remove or list users.",
+            "Changes take effect within a second, also on open connections."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -40,17 +40,14 @@ final class UserCommand extends GroupCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
         String name;
 
-        @Option(
-                names = "--roles",
-                paramLabel = "ROLE,...",
-                description = "All roles of the user, in place of the present ones; '' for none.")
+        @Option(names = "--roles", paramLabel = "ROLE,...", description = "Replaces the user's roles; '' for none.")
         private String roles;
 
         @Option(
                 names = "--limit",
                 paramLabel = "NAME=VALUE",
-                description =
-                        "connections, sessions, consumers, destinations, messagesPerSecond or bytesPerSecond; none removes it.")
+                description = "A quota: connections, sessions, consumers, destinations, messagesPerSecond or"
+                        + " bytesPerSecond; none removes it.")
         private Map<String, String> limits = new LinkedHashMap<>();
 
         /** Null when they are to stay as they are. */
@@ -70,12 +67,12 @@ final class UserCommand extends GroupCommand {
     @Command(
             name = "add",
             description = {
-                "Add a user, or give one a new password.",
-                "The password is asked for, or read as one line from standard input when that is not a terminal."
+                "Add a user, or change a user's password.",
+                "The password is prompted for, or read as one line from standard input when that is not a terminal."
             },
             mixinStandardHelpOptions = true)
     static final class Add extends WithFields {
-        @Option(names = "--no-password", description = "Add a user who logs in with a certificate only.")
+        @Option(names = "--no-password", description = "Add a user who authenticates with a client certificate only.")
         private boolean hasNoPassword;
 
         @Override
@@ -95,7 +92,7 @@ final class UserCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "set", description = "Change the roles or limits of a user.", mixinStandardHelpOptions = true)
+    @Command(name = "set", description = "Change the roles or quotas of a user.", mixinStandardHelpOptions = true)
     static final class Change extends WithFields {
         @Override
         void run(RuleEditor editor) throws IOException {
@@ -130,7 +127,7 @@ final class UserCommand extends GroupCommand {
 
     @Command(
             name = "list",
-            description = "List the users with their roles and limits.",
+            description = "List the users with their roles and quotas.",
             mixinStandardHelpOptions = true)
     static final class ListUsers extends RulesCommand {
         @Override

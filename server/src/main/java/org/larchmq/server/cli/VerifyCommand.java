@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = {
-            "Read the whole commit log of a stopped broker, check every entry, and report damage; changes nothing.",
-            "Exits with 4 when there is damage."
+            "Check every entry in a stopped broker's commit log and report corruption. Read-only.",
+            "Exits with 4 if corruption is found."
         },
         mixinStandardHelpOptions = true)
 final class VerifyCommand implements Callable<Integer> {
@@ -45,7 +45,7 @@ final class VerifyCommand implements Callable<Integer> {
     private int report(VerifyReport report, List<String> unchecked, StoppedStore store) {
         PrintWriter out = spec.commandLine().getOut();
         for (Fault fault : report.faults()) {
-            out.println("damage: %s [file=%s position=%d physicalOffset=%d bytes=%d]"
+            out.println("corruption: %s [file=%s position=%d physicalOffset=%d bytes=%d]"
                     .formatted(
                             fault.description(),
                             fault.file(),
@@ -62,9 +62,9 @@ final class VerifyCommand implements Callable<Integer> {
 
     private String verdict(VerifyReport report, boolean isAllChecked, StoppedStore store) {
         int faults = report.faults().size();
-        if (faults == 0) return isAllChecked ? "no damage" : "no damage in what was checked";
+        if (faults == 0) return isAllChecked ? "no corruption" : "no corruption in what was checked";
         String remedy = remedy(report.faults().get(0), store);
-        return faults + (faults == 1 ? " range is" : " ranges are") + " damaged. Remedy: " + remedy;
+        return faults + (faults == 1 ? " range is" : " ranges are") + " corrupt. Remedy: " + remedy;
     }
 
     private String remedy(Fault first, StoppedStore store) {
@@ -73,6 +73,6 @@ final class VerifyCommand implements Callable<Integer> {
         }
         return first.physicalOffset() < store.startOffset()
                 ? "put the oldest files back, or start this broker with an empty disk and run: larchmq cluster replace"
-                : "start this broker, and the others of its cluster mend its log";
+                : "start this broker, and the other replicas repair its log";
     }
 }

@@ -23,37 +23,40 @@ public record AdminSettings(String host, int port, boolean mayDeviate, boolean t
             SettingType.TEXT,
             "",
             "127.0.0.1",
-            "Address for the HTTP API, health, metrics and the web console. One that other machines reach needs admin.tls.");
+            "Bind address of the HTTP API, health checks, metrics and web console. A non-loopback"
+                    + " address requires admin.tls.");
     private static final SettingKey PORT = new SettingKey(
             "admin.port",
             SettingType.TEXT,
-            "takes 5681 if network.port is 5680 and 5681 is free, otherwise any free one",
+            "5681 if network.port is 5680 and 5681 is free, otherwise any free port",
             SettingKey.AUTO,
-            "TCP port for them; 0 takes any free one. With off there is none, and commands cannot ask the running broker.");
+            "Admin port; 0 picks a free port. off disables it, and with it the commands that query a"
+                    + " running broker.");
     private static final SettingKey TLS = new SettingKey(
             "admin.tls",
             SettingType.SWITCH,
-            "is true if tls.certificate is set and other machines reach admin.host",
+            "true if tls.certificate is set and admin.host is not a loopback address",
             SettingKey.AUTO,
-            "Whether admin.port speaks HTTPS, with tls.certificate.");
+            "Whether admin.port uses HTTPS, with tls.certificate.");
     private static final SettingKey MAX_DEAD_LETTERS = new SettingKey(
             "checks.deadLetters",
             SettingType.WHOLE_NUMBER,
             "",
             "0",
-            "The check dead-letters warns when there are more.");
+            "The dead-letters health check warns above this number of dead letters.");
     private static final SettingKey MAX_LAG = new SettingKey(
             "checks.lag",
             SettingType.WHOLE_NUMBER,
             "",
             "100000",
-            "The check lag warns when a queue or subscription has more unsettled messages.");
+            "The lag health check warns when the backlog of a queue or subscription exceeds this number"
+                    + " of messages.");
     private static final SettingKey MAX_AGE = new SettingKey(
             "checks.oldest",
             SettingType.DURATION,
             "",
             "1h",
-            "The check oldest warns when a message has waited for longer.");
+            "The oldest health check warns when a pending message is older than this.");
     static final List<SettingKey> KEYS = List.of(HOST, PORT, TLS, MAX_DEAD_LETTERS, MAX_LAG, MAX_AGE);
 
     /** The highest values with which the checks pass. */

@@ -10,8 +10,8 @@ public final class SettingDocs {
 
     private static final String RULES = """
 
-            ## Settings of some destinations. In a name '*' stands for one word between dots, '>' for all that
-            ## follow. `larchmq destination settings` says what counts.
+            ## Per-destination settings. In a pattern, '*' matches one word, '>' one or more, and '#' zero or more.
+            ## `larchmq destination settings` shows the effective values.
             # destinations.rules:
             #   "queue://orders.>":
             #     redelivery.delays: 0, 0, 1s, 5s, 15s, 30s, 1min
@@ -23,10 +23,10 @@ public final class SettingDocs {
     /** {@code conf/larchmq.yaml}: every setting with its default, commented out. */
     public static String commentedFile() {
         StringBuilder out = new StringBuilder("""
-                # LarchMQ configuration. Every setting stands here with its default, commented out: remove the "# "
-                # in front of a line to change it. The command line (--set key=value) beats the environment
-                # (LARCHMQ_SET_NETWORK_PORT=5681), which beats this file. `larchmq config` shows what is in effect
-                # and where it came from. Sizes have a unit (B, KiB, MiB, GiB, TiB), durations too (ms, s, min, h, d).
+                # LarchMQ configuration. Every setting is listed with its default; remove the leading "# " to change it.
+                # The command line (--set key=value) overrides the environment (LARCHMQ_SET_NETWORK_PORT=5690), which
+                # overrides this file. `larchmq config` validates the result and shows the source of each value.
+                # Sizes and durations need a unit (16MiB, 30s, 5min). ${NAME} is replaced by an environment variable.
                 """);
         String section = "";
         for (SettingKey key : SettingKeys.all()) {
@@ -49,7 +49,7 @@ public final class SettingDocs {
 
     /** The table of {@code docs/reference/configuration.md}. */
     public static String markdownTable() {
-        StringBuilder out = new StringBuilder("| setting | takes | default | meaning |\n|---|---|---|---|\n");
+        StringBuilder out = new StringBuilder("| setting | type | default | meaning |\n|---|---|---|---|\n");
         for (SettingKey key : SettingKeys.all()) {
             out.append("| `%s` | %s | `%s` | %s |\n"
                     .formatted(key.name(), key.type().words(), key.defaultText(), meaningWithAuto(key)));

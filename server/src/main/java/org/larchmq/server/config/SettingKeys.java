@@ -39,85 +39,90 @@ public final class SettingKeys {
             "network.host",
             TEXT,
             Network.DEFAULT.host(),
-            "Address to listen on. One that other machines reach needs tls.certificate and security.anonymous: false; they"
-                    + " connect to network.tlsPort then, and network.port stays on 127.0.0.1.");
+            "Bind address. A non-loopback address requires tls.certificate and security.anonymous:"
+                    + " false; remote clients then connect to network.tlsPort, and network.port stays on 127.0.0.1.");
     static final SettingKey PORT =
-            key("network.port", WHOLE_NUMBER, Network.DEFAULT.port(), "TCP port to listen on; 0 takes any free one.");
+            key("network.port", WHOLE_NUMBER, Network.DEFAULT.port(), "TCP port to listen on; 0 picks a free port.");
     static final SettingKey TLS_PORT = auto(
             "network.tlsPort",
             WHOLE_NUMBER,
-            "takes network.port plus 3, or any free one if that is 0",
-            "TCP port for clients with TLS, when tls.certificate is set.");
+            "network.port + 3, or any free port if that is 0",
+            "TLS port for clients, when tls.certificate is set.");
     static final SettingKey INSECURE = key(
             "network.insecure",
             SWITCH,
             false,
-            "Whether other machines may connect without TLS, and without a login if security.anonymous is true. Only for a"
-                    + " network in which you trust everybody.");
+            "Allows remote connections without TLS, and without authentication if security.anonymous is"
+                    + " true. For trusted networks only.");
     static final SettingKey IO_THREADS = key(
             "network.ioThreads",
             WHOLE_NUMBER,
             Network.DEFAULT.ioThreads(),
-            "Event loops that serve connections; the first of them also runs the shard.");
+            "Number of event loop threads that serve connections; the first also runs the shard.");
     static final SettingKey POLL = key(
             "network.poll",
             SWITCH,
             Network.DEFAULT.tuning().poll(),
-            "Whether event loops stay awake for up to 50 microseconds while requests follow each other closely. Blocking sends are"
-                    + " faster then, and take more processor time.");
+            "Busy-polls for up to 50 microseconds while requests arrive in quick succession. Lowers the"
+                    + " latency of blocking sends at the cost of CPU time.");
     static final SettingKey GATHER_DELIVERIES = key(
             "network.gatherDeliveries",
             SWITCH,
             Network.DEFAULT.tuning().gatherDeliveries(),
-            "Whether deliveries wait for up to 500 microseconds to leave together, while several connections get more than"
-                    + " 2,000 a second each. That raises the rate of topics and of queues with several consumers. On Linux only.");
+            "Batches deliveries for up to 500 microseconds while several connections each receive more"
+                    + " than 2,000 messages per second. Raises the throughput of topics and of queues with several"
+                    + " consumers. Linux only.");
     static final SettingKey MAX_CONNECTIONS = key(
             "network.maxConnections",
             WHOLE_NUMBER,
             Network.DEFAULT.maxConnections(),
-            "Connections at the same time; the next one is refused with an error.");
+            "Maximum concurrent connections; further ones are refused with an error.");
     static final SettingKey HANDSHAKE_TIMEOUT = key(
             "network.handshakeTimeout",
             DURATION,
             Network.DEFAULT.handshakeTimeoutMillis(),
-            "A connection that has not logged in by then is closed.");
+            "Time a new connection has to authenticate before it is closed.");
     static final SettingKey HEARTBEAT = key(
             "network.heartbeat",
             DURATION,
             Network.DEFAULT.heartbeatMillis(),
-            "Silence after which a client has to give a sign of life; after three of them it is given up."
-                    + " At least 100ms; 0 for never.");
+            "Heartbeat interval. The broker disconnects a client after three missed heartbeats. At least"
+                    + " 100ms; 0 disables heartbeats.");
     static final SettingKey SEND_WINDOW = key(
             "network.sendWindow",
             SIZE,
             Network.DEFAULT.sendWindowBytes(),
-            "Unconfirmed bytes of messages one connection may have under way.");
+            "Producer flow control: maximum unconfirmed message bytes in flight per connection.");
     static final SettingKey COMPRESSION = key(
             "network.compression",
             COMPRESSIONS,
             Network.DEFAULT.compression(),
-            "How clients that ask for it may compress the bodies of messages they send; none: they send them as they are."
-                    + " Whoever receives such messages needs the library.");
+            "Compression algorithms that producers may use for message bodies; with none they send"
+                    + " uncompressed. Consumers need the matching library.");
 
     static final SettingKey TLS_CERTIFICATE = optional(
             "tls.certificate",
             TEXT,
-            "has none, and so no TLS",
-            "File of the broker's certificate and those that it is signed with, in PEM or PKCS12; a relative name is one in"
-                    + " the data directory, as for the other files of TLS. A file that is replaced counts for new"
+            "TLS is off",
+            "The broker's certificate chain, leaf first: PEM, DER, PKCS#7, PKCS12 or JKS. Relative paths"
+                    + " of TLS files are resolved against the data directory. A replaced file applies to new"
                     + " connections within 10 s.");
     static final SettingKey TLS_KEY = auto(
             "tls.key",
             TEXT,
-            "looks for it in the file of the certificate",
-            "File of the certificate's private key: PKCS#8 in PEM, also encrypted.");
-    static final SettingKey TLS_KEY_PASSWORD =
-            optional("tls.keyPasswordFile", TEXT, "has none", "File with the password of an encrypted key.");
+            "read from the certificate file",
+            "Private key file: PKCS#8, PKCS#1 or SEC 1, in PEM or DER, optionally encrypted.");
+    static final SettingKey TLS_KEY_PASSWORD = optional(
+            "tls.keyPasswordFile",
+            TEXT,
+            "no password",
+            "File that contains the password of an encrypted key or key store, in UTF-8.");
     static final SettingKey TLS_TRUST = optional(
             "tls.trust",
             TEXT,
-            "trusts none",
-            "File of the certificates that those of clients and of other brokers must be, or be signed with.");
+            "no peer certificates are accepted",
+            "Trust store: the CA or peer certificates that verify clients and other brokers, in any"
+                    + " format of tls.certificate.");
     static final SettingKey TLS_TRUST_PASSWORD = optional(
             "tls.trustPasswordFile",
             TEXT,
@@ -127,73 +132,75 @@ public final class SettingKeys {
             "tls.clientCertificates",
             CERTIFICATES,
             TlsSettings.NONE.clientCertificates(),
-            "Whether clients show a certificate. One that is shown must be trusted.");
+            "Mutual TLS: whether client certificates are requested or required. A presented certificate"
+                    + " must be trusted.");
     static final SettingKey PACE_HANDSHAKES = key(
             "tls.paceHandshakes",
             SWITCH,
             TlsSettings.NONE.paceHandshakes(),
-            "Whether an address has to wait whose handshakes lead to no login. Switch it off behind a load balancer that"
-                    + " hides the addresses of clients and has limits of its own.");
+            "Throttles TLS handshakes from addresses whose connections fail to authenticate. Disable it"
+                    + " behind a load balancer that hides client addresses and has its own rate limits.");
     static final SettingKey USER_FROM_SUBJECT = optional(
             "tls.userFromSubject",
             TEXT,
-            "has every client log in with a password",
-            "Pattern such as CN=${user},O=Example: a client whose certificate has such a subject is that user, without a"
-                    + " password.");
+            "clients authenticate with passwords",
+            "Certificate authentication: a pattern such as CN=${user},O=Example that maps a client"
+                    + " certificate's subject to a user.");
 
     static final SettingKey STORE_FLUSH = key(
             "store.flush",
             FLUSH,
             Store.DEFAULT.flush(),
-            "When a persistent message is confirmed: sync after fdatasync, so that it survives a loss of power; async"
-                    + " from the page cache, so that it survives the death of the process only.");
+            "Durability of a confirmed persistent message: sync confirms after fsync (fdatasync) and"
+                    + " survives power loss; async confirms from the page cache and survives only a process crash.");
     static final SettingKey FLUSH_INTERVAL = key(
             "store.flushInterval",
             DURATION,
             Store.DEFAULT.flushIntervalMillis(),
-            "With store.flush async: longest time until what was written is flushed; in a cluster up to 1s.");
+            "With store.flush async: maximum time between a write and its fsync; in a cluster up to 1s.");
     static final SettingKey SEGMENT_SIZE = auto(
             "store.segmentSize",
             SIZE,
-            "chooses by the size of the file system",
-            "Size of one commit log file. Up to 16MiB of it are written ahead, so that a full disk shows early.");
+            "based on the size of the file system",
+            "Size of a commit log segment. Up to 16MiB are preallocated, to detect a full disk early.");
     static final SettingKey TAIL_MEMORY = key(
             "store.tailMemory",
             SIZE,
             Store.DEFAULT.tailMemoryBytes(),
-            "Newest part of the log kept in direct memory (outside the Java heap), for consumers that keep up.");
+            "Size of the log tail cache in direct (off-heap) memory, which serves consumers that keep up.");
     static final SettingKey RESERVED = auto(
             "store.reserved",
             SIZE,
-            "or 0 is a twentieth of the file system, at most 512MiB",
-            "Free disk space below which messages are refused; consumers go on, and sending resumes by itself.");
+            "5% of the file system, at most 512MiB (0 means the same)",
+            "Free disk space below which sends are refused. Consumers continue, and sending resumes"
+                    + " automatically.");
     static final SettingKey CHECKPOINT_INTERVAL = key(
             "store.checkpointInterval",
             DURATION,
             Store.DEFAULT.checkpointIntervalMillis(),
-            "Time between checkpoints, when there is something new. Shorter ones make a restart faster.");
+            "Interval between checkpoints while there are new entries. A shorter interval speeds up recovery.");
     static final SettingKey CHECKPOINT_LOG = key(
             "store.checkpointLog",
             SIZE,
             Store.DEFAULT.checkpointLogBytes(),
-            "Log written since the last checkpoint that asks for one at once. Four segments do so too.");
+            "Log growth that triggers an immediate checkpoint. Four new segments also trigger one.");
     static final SettingKey SCRUB_RATE = key(
             "store.scrubRate",
             SIZE,
             Store.DEFAULT.scrubRateBytes(),
-            "Bytes per second at which, after a start, the whole store is read in the background and checked for damage;"
-                    + " a disk that is busy or slow is read more slowly. 0 never reads it.");
+            "Bytes per second for the background scrub that checks the whole store for corruption after"
+                    + " startup. It slows down on a busy disk. 0 disables it.");
 
     static final SettingKey RETENTION_MAX = auto(
             "store.retentionMax",
             SIZE,
-            "or 0 is a quarter of the file system",
+            "a quarter of the file system (0 means the same)",
             "Maximum size of the retained messages of all destinations; the largest are trimmed first. They take up to"
                     + " twice as much disk space, and are trimmed earlier when a disk fills up.");
     static final SettingKey RETENTION_MAX_MESSAGES = auto(
             "store.retentionMaxMessages",
             WHOLE_NUMBER,
-            "is one per 40 bytes of heap, at most 50 million",
+            "one per 40 bytes of heap, at most 50 million",
             "Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24 bytes of heap"
                     + " for each.");
 
@@ -201,39 +208,41 @@ public final class SettingKeys {
             "limits.maxMessage",
             SIZE,
             Limits.DEFAULT.maxMessageBytes(),
-            "Encoded size of one message, headers and properties included. Large bodies go in parts and are never in"
-                    + " memory as a whole.");
+            "Maximum encoded message size, including headers and properties. Large bodies are streamed"
+                    + " in chunks and never held in broker memory as a whole.");
     static final SettingKey MAX_TRANSACTION = key(
             "limits.maxTransaction",
             SIZE,
             Limits.DEFAULT.maxTransactionBytes(),
-            "Encoded size of all messages of one transaction. All transactions that are not decided may together have"
-                    + " ten times as much, those of one user five times, those of one connection twice.");
+            "Maximum encoded size of the messages in one transaction. Open transactions may total twice"
+                    + " this per connection, five times per user and ten times per broker.");
     static final SettingKey MAX_TRANSACTION_MESSAGES = key(
             "limits.maxTransactionMessages",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxTransactionMessages(),
-            "Sends of one transaction. All transactions that are not decided may together"
-                    + " have sent ten times as many messages, those of one user five times, those of one connection"
-                    + " twice.");
+            "Maximum sends in one transaction. Open transactions may total twice this per connection,"
+                    + " five times per user and ten times per broker.");
     static final SettingKey MEMORY_BUDGET = auto(
             "limits.memoryBudget",
             SIZE,
-            "takes a quarter of the Java heap, at least 16MiB",
-            "Non-persistent messages kept in memory, a quarter of it for one priority of a queue or topic; beyond it"
-                    + " they go through the log.");
+            "a quarter of the Java heap, at least 16MiB",
+            "Memory for non-persistent messages; one priority of a destination may use a quarter. Beyond"
+                    + " it, messages spill to the log.");
     static final SettingKey MAX_DESTINATIONS = key(
-            "limits.maxDestinations", WHOLE_NUMBER, Limits.DEFAULT.maxDestinations(), "Queues and topics together.");
+            "limits.maxDestinations",
+            WHOLE_NUMBER,
+            Limits.DEFAULT.maxDestinations(),
+            "Maximum number of queues and topics.");
     static final SettingKey MAX_CONSUMERS = key(
             "limits.maxConsumersPerConnection",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxConsumersPerConnection(),
-            "Consumers one connection may have open.");
+            "Maximum open consumers per connection.");
     static final SettingKey MAX_UNSETTLED = key(
             "limits.maxUnsettledPerConsumer",
             WHOLE_NUMBER,
             Limits.DEFAULT.maxUnsettledPerConsumer(),
-            "Messages one consumer may hold without acknowledging them; then it gets no more.");
+            "Maximum unacknowledged messages per consumer; delivery to it pauses at the limit.");
 
     static final SettingKey MAX_DELIVERIES = ofDestinations(DestinationSettings.MAX_DELIVERIES, WHOLE_NUMBER);
     static final SettingKey REDELIVERY_DELAYS = ofDestinations(DestinationSettings.REDELIVERY_DELAYS, DURATIONS);
@@ -244,136 +253,140 @@ public final class SettingKeys {
             "schedule.max",
             WHOLE_NUMBER,
             Schedule.DEFAULT.max(),
-            "Messages that may wait for their delivery time; the next one is refused with an error. Each takes 13 bytes of"
-                    + " memory. Beyond it a tenth more is kept for destinations that have less than a thousandth of it.");
+            "Maximum number of scheduled (delayed) messages; further ones are refused with an error."
+                    + " Each uses 13 bytes of memory. An extra 10% is reserved for destinations that use less than"
+                    + " 0.1% of the limit.");
 
     static final SettingKey CHECK_AFTER = key(
             "transactional.checkAfter",
             DURATION,
             HalfSettings.DEFAULT.checkAfterMillis(),
-            "Half messages: time after which somebody is asked how the local transaction has ended; it doubles with each"
-                    + " answer that does not decide.");
+            "Delay before the first check-back for a transactional (half) message; it doubles after each"
+                    + " inconclusive answer.");
     static final SettingKey EXECUTE_TIMEOUT = key(
             "transactional.executeTimeout",
             DURATION,
             HalfSettings.DEFAULT.executeTimeoutMillis(),
-            "How long a local transaction may run before its sender is asked, too, while the sender's connection lives.");
+            "How long the local transaction of a connected producer may run before that producer gets"
+                    + " check-backs too.");
     static final SettingKey MAX_CHECKS = key(
             "transactional.maxChecks",
             WHOLE_NUMBER,
             HalfSettings.DEFAULT.maxChecks(),
-            "Answers that did not decide a half message, after which transactional.undecided does.");
+            "Inconclusive check-backs after which transactional.undecided applies.");
     static final SettingKey UNDECIDED_HALVES = key(
             "transactional.undecided",
             UNDECIDED,
             HalfSettings.DEFAULT.undecided(),
-            "What becomes of a half message that nobody could decide: deadLetter sends it to the dead-letter queue, keep"
-                    + " leaves it to an operator, rollback forgets it.");
+            "Action for a transactional message whose outcome stays unknown: deadLetter moves it to the"
+                    + " dead-letter queue, keep leaves it to an operator, rollback discards it.");
     static final SettingKey MAX_HALVES = key(
             "transactional.max",
             WHOLE_NUMBER,
             HalfSettings.DEFAULT.max(),
-            "Half messages that may wait for a decision; the next one is refused with an error."
-                    + " Beyond it a tenth more is kept for destinations that have less than a thousandth of it.");
+            "Maximum number of pending transactional messages; further ones are refused with an error."
+                    + " An extra 10% is reserved for destinations that use less than 0.1% of the limit.");
 
     static final SettingKey CLUSTER_NAME = optional(
             "cluster.name",
             TEXT,
-            "is for a broker that stands alone",
-            "Name of the cluster that the broker belongs to, the same on all of its brokers. How a cluster is begun and"
-                    + " joined stands in docs/operate/cluster.md.");
+            "the broker is standalone",
+            "Name of the high-availability cluster, the same on all members. See docs/operate/cluster.md.");
     static final SettingKey CLUSTER_SEEDS = optional(
             "cluster.seeds",
             LIST,
-            "names none",
-            "Addresses of brokers of the cluster, as host:port with commas between them: where this one asks for the"
-                    + " others.");
+            "no seeds",
+            "Seed brokers, as HOST:PORT, through which this broker discovers the cluster.");
     static final SettingKey CLUSTER_PORT = auto(
             "cluster.port",
             WHOLE_NUMBER,
-            "takes network.port plus 2, or any free one if that is 0",
-            "TCP port for the other brokers of the cluster, on the address network.host; 0 takes any free one.");
+            "network.port + 2, or any free port if that is 0",
+            "Replication port, bound to network.host; 0 picks a free port.");
     static final SettingKey ADVERTISE = auto(
             "cluster.advertise",
             TEXT,
-            "takes network.host",
-            "HOST or HOST:PORT where the other brokers reach this one. Needed when network.host is 0.0.0.0.");
+            "network.host",
+            "HOST or HOST:PORT advertised to the other brokers. Required when network.host is 0.0.0.0.");
     static final SettingKey ADVERTISE_TO_CLIENTS = auto(
             "cluster.advertiseToClients",
             TEXT,
-            "takes the host of cluster.advertise",
-            "HOST or HOST:PORT where clients are sent when this broker leads; with TLS, the port is that for TLS.");
+            "the host of cluster.advertise",
+            "HOST or HOST:PORT to which clients are redirected when this broker is the leader; with TLS,"
+                    + " use the TLS port.");
     static final SettingKey CLUSTER_MEMBERS = auto(
             "cluster.members",
             LIST,
-            "asks for exactly the names of this broker's own certificate",
-            "Host names and addresses, with commas between them, of which the certificate of a broker or of a cluster command"
-                    + " needs one; *.example.com stands for one label.");
+            "exactly the names in this broker's own certificate",
+            "Allowed host names and addresses: the certificate of a broker or cluster command must"
+                    + " contain one of them. In *.example.com, * matches one label.");
     static final SettingKey GROUP_PORT = auto(
             "cluster.groupPort",
             WHOLE_NUMBER,
-            "takes network.port plus 4, or any free one if that is 0",
-            "TCP port on which JGroups finds and watches the other brokers.");
+            "network.port + 4, or any free port if that is 0",
+            "JGroups port for discovery and failure detection.");
     static final SettingKey DISCOVERY = key(
             "cluster.discovery",
             TEXT,
             "seeds",
-            "How brokers are found beside cluster.seeds: seeds for no other way, dns:NAME for the addresses of a name, or the"
-                    + " JDBC URL of a database whose driver is in lib/.");
+            "Discovery in addition to cluster.seeds: seeds (nothing else), dns:NAME, or the JDBC URL of"
+                    + " a database whose driver is in lib/.");
     static final SettingKey DISCOVERY_USER =
-            optional("cluster.discoveryUser", TEXT, "has none", "User of the database of cluster.discovery.");
-    static final SettingKey DISCOVERY_PASSWORD =
-            optional("cluster.discoveryPasswordFile", TEXT, "has none", "File with the password of that user.");
+            optional("cluster.discoveryUser", TEXT, "no user", "Database user for JDBC discovery.");
+    static final SettingKey DISCOVERY_PASSWORD = optional(
+            "cluster.discoveryPasswordFile",
+            TEXT,
+            "no password",
+            "File that contains the database password for JDBC discovery.");
     static final SettingKey CLUSTER_REPLICAS = key(
             "cluster.replicas",
             WHOLE_NUMBER,
             ClusterSettings.DEFAULT_REPLICAS,
-            "How many brokers have the log and decide together what is committed: 1, 3 or 5. Brokers become replicas by"
-                    + " themselves until there are so many; further ones only copy the log.");
+            "Replication factor: the number of voting replicas, 1, 3 or 5. Joining brokers become voters"
+                    + " until it is reached; further ones are non-voting learners.");
     static final SettingKey KEEP_FOR_REPLICAS = key(
             "cluster.keepForReplicas",
             WHOLE_NUMBER,
             ClusterSettings.DEFAULT_KEPT_SEGMENTS,
-            "Files of the commit log that are kept for a replica that is behind; one that lacks more begins anew.");
+            "Commit log segments retained for a lagging replica; one that lags further resyncs from scratch.");
     static final SettingKey CATCH_UP_RATE = key(
             "cluster.catchUpRate",
             SIZE,
             ClusterSettings.DEFAULT_CATCH_UP_RATE_BYTES,
-            "Bytes per second that a leader sends a replica that is far behind, beyond what clients add to the log."
-                    + " There is no limit with 0, or while clients wait for that replica.");
+            "Replication throttle for a replica that is catching up, in bytes per second on top of new"
+                    + " writes. Unlimited with 0, or while commits wait for that replica.");
 
     static final SettingKey CREATE_ON_FIRST_USE = key(
             "destinations.createOnFirstUse",
             SWITCH,
             true,
-            "Whether a queue or topic that a client names for the first time is created; otherwise the client gets an"
+            "Auto-creates queues and topics on first use; if false, the client gets an"
                     + " InvalidDestinationException.");
 
     static final SettingKey ANONYMOUS = key(
             "security.anonymous",
             SWITCH,
             true,
-            "Whether clients that give no user name are let in. Clients that give one always need its password.");
+            "Allows anonymous access. A client that sends a user name is always authenticated.");
     static final SettingKey USERS_FILE = auto(
             "security.usersFile",
             TEXT,
-            "takes users.yaml in the data directory",
-            "File of users, roles and permissions; a relative name is one in the data directory. A change is in force"
-                    + " within a second. A cluster reads it once, and then keeps them in its log.");
+            "users.yaml in the data directory",
+            "File of users, roles and permissions, relative to the data directory. Changes take effect"
+                    + " within a second. A cluster imports it once, and then keeps them in its replicated log.");
     static final SettingKey MECHANISMS = key(
             "security.mechanisms",
             LIST,
             "SCRAM-SHA-256,PLAIN",
-            "How messaging clients may prove their passwords. PLAIN sends the password, and is taken only over TLS or"
-                    + " loopback.");
+            "Authentication mechanisms for messaging clients. PLAIN sends the password, and is accepted"
+                    + " only over TLS or loopback.");
     static final SettingKey AUDIT_FILE = key(
             "security.auditFile",
             TEXT,
             "audit.jsonl",
-            "File that records logins, refusals, changes and looks at messages; a relative name is one in the data"
+            "Audit log of logins, denied requests, changes and message inspection, relative to the data"
                     + " directory.");
     static final SettingKey AUDIT_SIZE =
-            key("security.auditSize", SIZE, 64L << 20, "Size of the audit file and its seven predecessors together.");
+            key("security.auditSize", SIZE, 64L << 20, "Total size of the audit log and its seven rotated files.");
 
     static {
         TABLE.addAll(AdminSettings.KEYS);

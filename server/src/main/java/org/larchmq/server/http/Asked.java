@@ -70,7 +70,7 @@ record Asked(Request request) {
         // ignoring ?dryRun=true would be fatal
         if (!query().isEmpty())
             throw AdminError.BAD_REQUEST.because(
-                    "a POST request takes no parameters in its address", "put them into a JSON object in the body");
+                    "a POST request accepts no query parameters", "put them into a JSON object in the body");
         byte[] body = request.getLength() > mostBytes
                 ? null
                 : Request.asInputStream(request).readNBytes(mostBytes + 1);

@@ -54,8 +54,8 @@ final class Bound {
     }
 
     private String whyFull() {
-        String rest = taken < most ? ", and the other places are kept for callers who have none" : "";
-        return taken + " " + what + " are under way" + rest;
+        String rest = taken < most ? ", and the remaining slots are reserved for other callers" : "";
+        return taken + " " + what + " are in progress" + rest;
     }
 
     void leave(String who) {

@@ -22,7 +22,7 @@ final class ForeignPages {
     static void refuse(Asked asked) {
         if (isRebound(asked)) {
             throw AdminError.FORBIDDEN.because(
-                    "this port is on the loopback address, and the request calls it by another name",
+                    "this port is on the loopback address, but the Host header names another host",
                     "write localhost or an IP address; let a proxy send that as Host");
         }
         // A browser sends JSON to another site only after asking for permission, which is never given.
@@ -31,7 +31,7 @@ final class ForeignPages {
                 && !asked.header("Origin").isEmpty()
                 && !isJson) {
             throw AdminError.FORBIDDEN.because(
-                    "the request may come from a page of another site", "send 'Content-Type: application/json'");
+                    "the request may be a cross-site request (CSRF)", "send 'Content-Type: application/json'");
         }
     }
 

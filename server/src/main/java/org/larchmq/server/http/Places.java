@@ -37,7 +37,7 @@ final class Places {
         int share = (role == ConsoleRole.NONE ? WITHOUT_ROLE : ALL) / 2;
         if (!shares.enter(who, share)) {
             throw AdminError.TOO_MANY.because(
-                    who + " has " + share + " other requests under way", "wait for their answers");
+                    who + " has " + share + " other requests in progress", "wait for them to complete");
         }
         Request.addCompletionListener(request, failure -> shares.leave(who));
         long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;

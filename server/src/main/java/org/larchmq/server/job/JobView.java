@@ -77,8 +77,8 @@ public record JobView(
     JobView interrupted() {
         return ended(
                 State.INTERRUPTED,
-                "the broker stopped serving while the job ran; what was done stays done. Remedy: look at the queues,"
-                        + " and start it again for the rest; a copy begins with its first message again");
+                "the broker stopped serving while the job ran; completed work is kept. Remedy: check the"
+                        + " queues, and start it again for the rest; a copy begins with its first message again");
     }
 
     /** Reads what {@link Json} has written of one. */

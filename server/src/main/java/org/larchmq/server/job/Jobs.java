@@ -67,17 +67,17 @@ public final class Jobs implements AutoCloseable {
                         .count()
                 >= MOST_PER_USER) {
             throw AdminError.TOO_MANY.because(
-                    "user '" + user + "' has " + MOST_PER_USER + " jobs running already",
-                    "wait for one, or end it with 'larchmq job cancel'");
+                    "user '" + user + "' already has " + MOST_PER_USER + " jobs running",
+                    "wait for one, or cancel it with 'larchmq job cancel'");
         }
         if (running.size() >= MOST_RUNNING) {
             throw AdminError.TOO_MANY.because(
-                    MOST_RUNNING + " jobs are running already", "wait for one, or end it with 'larchmq job cancel'");
+                    MOST_RUNNING + " jobs are already running", "wait for one, or cancel it with 'larchmq job cancel'");
         }
         if (!isOperator && running.size() >= MOST_RUNNING - KEPT_FOR_OPERATORS) {
             throw AdminError.TOO_MANY.because(
-                    running.size() + " jobs are running already, and the other places are kept for operators",
-                    "wait for one, or end one of your own with 'larchmq job cancel'");
+                    running.size() + " jobs are already running, and the remaining slots are reserved for operators",
+                    "wait for one, or cancel one of your own with 'larchmq job cancel'");
         }
         long id = Math.max(epoch * NUMBERS_PER_EPOCH, known.isEmpty() ? 0 : known.lastKey()) + 1;
         while (known.size() >= MOST_KEPT) forgetOne();

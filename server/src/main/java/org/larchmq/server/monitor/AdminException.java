@@ -50,7 +50,7 @@ public final class AdminException extends RuntimeException {
         if (failure instanceof RejectedExecutionException)
             return AdminError.NOT_READY.because("the broker is overloaded or stopping", "try again in a moment");
         LoggerFactory.getLogger(AdminException.class).error("LMQ412 An administrative request failed", failure);
-        return AdminError.INTERNAL.because("the broker failed to do this", "look for the cause in its log");
+        return AdminError.INTERNAL.because("internal broker error", "look for the cause in its log");
     }
 
     private static AdminException of(ErrorCode code, String text) {
@@ -67,10 +67,10 @@ public final class AdminException extends RuntimeException {
             case PROTOCOL -> split(AdminError.BAD_REQUEST, text, "correct the request");
             case MESSAGE_TOO_LARGE -> split(AdminError.TOO_LARGE, text, "send a smaller message");
             case DISK_FULL, MEMORY_FULL, LIMIT_REACHED ->
-                split(AdminError.NO_ROOM, text, "see what is used up with 'larchmq status'");
+                split(AdminError.NO_ROOM, text, "check resource usage with 'larchmq status'");
             case STOPPING, NOT_LEADER -> split(AdminError.NOT_READY, text, "try again in a moment");
             case INTERNAL -> split(AdminError.INTERNAL, text, "look for the cause in the broker's log");
-            default -> split(AdminError.CONFLICT, text, "look at its current state, and try again");
+            default -> split(AdminError.CONFLICT, text, "check its current state, and try again");
         };
     }
 

@@ -37,15 +37,15 @@ public final class AccessOperations {
     private static final Parameter<Optional<String>> PASSWORD =
             Parameter.text("password", "The new password.", 1024).optional();
     private static final Parameter<Optional<List<String>>> ROLES =
-            Parameter.texts("roles", "All roles that the user is to have.").optional();
+            Parameter.texts("roles", "Replaces the user's roles.").optional();
     private static final Parameter<Map<String, Object>> LIMITS =
-            Parameter.values("limits", "Limits to change, such as connections; 0 removes one.");
-    private static final Parameter<Boolean> ONLY_NEW = Parameter.flag("onlyNew", "Refuse to change a user who exists.");
+            Parameter.values("limits", "Quotas to change, such as connections; 0 removes one.");
+    private static final Parameter<Boolean> ONLY_NEW = Parameter.flag("onlyNew", "Fail if the user already exists.");
     private static final Parameter<String> ROLE = Parameter.text("role", "The name of the role.");
     private static final Parameter<String> PERMISSIONS = Parameter.text("permissions", "Such as send,consume; or all.");
     private static final Parameter<String> PATTERN = Parameter.text("pattern", "Such as orders.#");
     private static final Parameter<Permission> PERMISSION =
-            Parameter.choice("permission", "What the user wants to do.", Permission.class);
+            Parameter.choice("permission", "The permission to test.", Permission.class);
     private static final Parameter<Boolean> LOOPBACK =
             Parameter.flag("loopback", "The client runs on the broker's machine.");
     private static final Parameter<String> SEARCH =
@@ -77,11 +77,11 @@ public final class AccessOperations {
 
     static List<Operation> all() {
         return List.of(
-                reading("whoami", "Show who you are, and what your role allows.")
+                reading("whoami", "Show the current user and the operations that the user's role allows.")
                         .local()
                         .by(ConsoleRole.NONE)
                         .answers(Identity.class, AccessOperations::identity),
-                changing("console", "Make a ticket that logs you in once, within 60 seconds.")
+                changing("console", "Create a one-time console login ticket, valid for 60 seconds.")
                         .local()
                         .by(ConsoleRole.VIEWER)
                         .answers(
@@ -98,7 +98,7 @@ public final class AccessOperations {
                                                 List.copyOf(user.roles()),
                                                 !user.verifier().isEmpty(),
                                                 user.limits()))),
-                changing("user set", "Add a user, or change what is given of one.")
+                changing("user set", "Add a user, or update the given fields of an existing one.")
                         .by(ADMIN)
                         .with(USER, PASSWORD, ROLES, LIMITS, ONLY_NEW)
                         .does(AccessOperations::setUser),
@@ -126,19 +126,19 @@ public final class AccessOperations {
                         .by(ADMIN)
                         .paged()
                         .lists(GrantView.class, AccessOperations::grants),
-                changing("permission grant", "Give a role permissions on destinations.")
+                changing("permission grant", "Grant a role permissions on destinations.")
                         .by(ADMIN)
                         .with(ROLE, PERMISSIONS, PATTERN)
                         .does(call -> grant(call, true)),
-                changing("permission revoke", "Take permissions away from a role.")
+                changing("permission revoke", "Revoke permissions from a role.")
                         .by(ADMIN)
                         .with(ROLE, PERMISSIONS, PATTERN)
                         .does(call -> grant(call, false)),
-                reading("permission test", "Say whether a user may do something, and which rule decides.")
+                reading("permission test", "Check whether a user has a permission, and show the matching rule.")
                         .by(ADMIN)
                         .with(USER, PERMISSION, Parameter.DESTINATION, LOOPBACK)
                         .answers(Verdict.class, AccessOperations::test),
-                reading("audit", "List the events of this broker's audit file, the newest first.")
+                reading("audit", "List this broker's audit log, newest first.")
                         .local()
                         .by(ADMIN)
                         .with(SEARCH, Parameter.LEADER)
@@ -175,7 +175,7 @@ public final class AccessOperations {
             // decided within the change, so that only one of two callers adds the user
             if (call.get(ONLY_NEW) && rules.findUser(call.get(USER)).isPresent()) {
                 throw AdminError.CONFLICT.because(
-                        "the user '" + call.get(USER) + "' exists already", "choose another name, or change that user");
+                        "the user '" + call.get(USER) + "' already exists", "choose another name, or change that user");
             }
             return rules.withUser(
                     call.get(USER),
@@ -189,7 +189,7 @@ public final class AccessOperations {
         String name = call.get(ROLE);
         boolean exists =
                 call.rules().roles().stream().anyMatch(role -> role.name().equals(name));
-        String summary = exists ? "Role '" + name + "' exists already" : "Added role '" + name + "'";
+        String summary = exists ? "Role '" + name + "' already exists" : "Added role '" + name + "'";
         return change(call, summary, rules -> rules.withRole(name));
     }
 

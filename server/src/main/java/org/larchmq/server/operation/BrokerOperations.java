@@ -24,7 +24,7 @@ import org.larchmq.server.output.LogLevels;
 /** Operations on the broker as a whole. */
 public final class BrokerOperations {
     private static final Parameter<Optional<Check.Name>> CHECK = Parameter.choice(
-                    "name", "The check; all if not given.", Check.Name.class)
+                    "name", "Name of the health check. Default: all.", Check.Name.class)
             .optional();
     private static final Parameter<Optional<Address>> OF = Parameter.DESTINATION.optional();
     private static final Parameter<LogLevels.Level> LEVEL =
@@ -53,7 +53,7 @@ public final class BrokerOperations {
                         .answers(
                                 Monitor.Overview.class,
                                 call -> call.services().monitor().overview()),
-                reading("status", "Show how much of each limit is used, and who keeps the log.")
+                reading("status", "Show resource usage against each limit, and what pins log segments.")
                         .answers(Status.class, BrokerOperations::status),
                 reading("check", "Run the health checks.")
                         .local()
@@ -61,16 +61,17 @@ public final class BrokerOperations {
                         .lists(Check.class, BrokerOperations::check),
                 reading(
                                 "history",
-                                "Show the rates of the last hour; of a destination, since they were first asked for.")
+                                "Show the message rates of the last hour. Sampling of a destination starts with the first"
+                                        + " request for it.")
                         .with(OF)
                         .lists(History.Sample.class, BrokerOperations::history),
-                reading("settings", "List the settings that the broker runs with, and where each comes from.")
+                reading("settings", "List the effective settings and their sources.")
                         .local()
                         .with(Parameter.LEADER)
                         .lists(
                                 SettingView.class,
                                 call -> Page.of(call.services().settings().inForce())),
-                changing("reload", "Read the configuration again, check all of it, and say what needs a restart.")
+                changing("reload", "Reload and validate the configuration, and list the changes that need a restart.")
                         .local()
                         .by(ConsoleRole.ADMIN)
                         .does(call -> call.services().settings().reload()),

@@ -47,7 +47,7 @@ record Call(Operation operation, Caller caller, String token, Map<String, Object
     int afterNumber() {
         if (after().matches("\\d{0,9}")) return after().isEmpty() ? 0 : Integer.parseInt(after());
         throw AdminError.BAD_REQUEST.because(
-                "'" + after() + "' is not the end of a page", "pass 'next' of the page before");
+                "'" + after() + "' is not a valid page cursor", "pass 'next' of the previous page");
     }
 
     /** Cuts the page that is asked for out of a whole list. */

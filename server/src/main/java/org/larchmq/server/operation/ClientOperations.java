@@ -25,7 +25,7 @@ public final class ClientOperations {
     private static final Parameter<String> SEARCH = Parameter.text(
                     "search", "Only those with this text in user, client id or address.")
             .or("");
-    private static final Parameter<Long> ID = Parameter.id("id", "The number of the connection.");
+    private static final Parameter<Long> ID = Parameter.id("id", "The connection ID.");
     private static final Parameter<Optional<Long>> CONNECTION =
             Parameter.id("connection", "Only those of this connection.").optional();
     private static final Parameter<String> NAME = Parameter.text("name", "The name of the subscription.");
@@ -40,7 +40,7 @@ public final class ClientOperations {
 
     static List<Operation> all() {
         return List.of(
-                reading("subscription list", "List subscriptions of topics, the one that lags most first.")
+                reading("subscription list", "List topic subscriptions, highest lag first.")
                         .with(OF_TOPIC)
                         .paged()
                         .lists(
@@ -50,7 +50,7 @@ public final class ClientOperations {
                 destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")
                         .with(NAME, CLIENT)
                         .does(ClientOperations::unsubscribe),
-                reading("consumer list", "List consumers with what each holds.")
+                reading("consumer list", "List consumers with their unacknowledged message counts.")
                         .with(OF, CONNECTION)
                         .paged()
                         .lists(
@@ -70,7 +70,7 @@ public final class ClientOperations {
                                 call -> new ConnectionDetails(
                                         connection(call),
                                         consumers(call, call.get(ID)).items())),
-                destroying("connection close", "Close a connection; what it holds is delivered again.")
+                destroying("connection close", "Close a connection; its unacknowledged messages are redelivered.")
                         .with(ID)
                         .does(ClientOperations::close));
     }

@@ -29,16 +29,16 @@ public final class DestinationOperations {
     private static final Parameter<Optional<Kind>> KIND =
             Parameter.choice("kind", "Only this kind.", Kind.class).optional();
     private static final Parameter<Listings.Order> SORT = Parameter.choice(
-                    "sort", "The order; highest figures first.", Listings.Order.class)
+                    "sort", "Sort order; numbers descend.", Listings.Order.class)
             .or(Listings.Order.NAME);
     private static final Parameter<Address> PATTERN = Parameter.address(
-            "destination", "A name or a pattern such as queue://orders.>, with * for one word and > for the rest.");
+            "destination",
+            "A name or a pattern such as queue://orders.>, where * matches one word, > one or more, and"
+                    + " # zero or more.");
     private static final Parameter<String> SETTING =
             Parameter.text("setting", "Such as redelivery.maxDeliveries.", 100);
-    private static final Parameter<String> ANY_SETTING = Parameter.text(
-                    "setting", "The setting; all if not given.", 100)
-            .or("")
-            .notBlank();
+    private static final Parameter<String> ANY_SETTING =
+            Parameter.text("setting", "The setting. Default: all.", 100).or("").notBlank();
     private static final Parameter<String> VALUE =
             Parameter.text("value", "As in the configuration file.", Names.MAX_NAME_BYTES);
     private static final Parameter<Optional<Address>> ANY = DESTINATION.optional();
@@ -50,11 +50,11 @@ public final class DestinationOperations {
 
     static List<Operation> all() {
         return List.of(
-                reading("destination list", "List queues and topics with their figures.")
+                reading("destination list", "List queues and topics with their statistics.")
                         .with(SEARCH, KIND, SORT)
                         .paged()
                         .lists(DestinationView.class, DestinationOperations::list),
-                reading("destination show", "Show the figures and settings of a destination.")
+                reading("destination show", "Show the statistics and settings of a destination.")
                         .on(DESTINATION, Permission.MANAGE)
                         .answers(
                                 DestinationDetails.class,
@@ -64,23 +64,27 @@ public final class DestinationOperations {
                 changing("destination create", "Create a queue or topic, unless it exists.")
                         .on(DESTINATION, Permission.CREATE)
                         .does(DestinationOperations::create),
-                destroying("destination delete", "Delete a destination that nobody uses, with its messages.")
+                destroying("destination delete", "Delete an unused destination and its messages.")
                         .on(DESTINATION, Permission.DELETE)
                         .does(DestinationOperations::delete),
-                changing("destination pause", "Stop delivery to its consumers; senders go on.")
+                changing("destination pause", "Pause delivery to consumers; producers can still send.")
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, true)),
-                changing("destination resume", "Let its consumers receive again.")
+                changing("destination resume", "Resume delivery to consumers.")
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, false)),
                 // by role only: a setting can route messages to any other queue
-                changing("destination set", "Set something; it holds from the next message on, and after restarts.")
+                changing(
+                                "destination set",
+                                "Change a destination setting at run time. It applies from the next message and survives restarts.")
                         .with(PATTERN, SETTING, VALUE)
                         .does(DestinationOperations::set),
-                changing("destination unset", "Take back what was set at run time.")
+                changing("destination unset", "Remove a run-time setting.")
                         .with(PATTERN, ANY_SETTING)
                         .does(DestinationOperations::unset),
-                reading("destination settings", "List what was set at run time, or all settings for one name.")
+                reading(
+                                "destination settings",
+                                "List the run-time settings, or the effective settings of one destination.")
                         .with(ANY)
                         .paged()
                         .lists(
@@ -132,6 +136,6 @@ public final class DestinationOperations {
     private static Outcome unset(Call call) {
         String setting = call.get(ANY_SETTING);
         call.change(changes -> changes.unset(call.get(PATTERN).toString(), setting));
-        return Outcome.of("Took back " + (setting.isEmpty() ? "all settings" : setting) + " of " + call.get(PATTERN));
+        return Outcome.of("Unset " + (setting.isEmpty() ? "all settings" : setting) + " of " + call.get(PATTERN));
     }
 }

@@ -32,14 +32,13 @@ import org.larchmq.server.monitor.Words;
 /** Operations that change many messages as a job, and operations on jobs. */
 final class JobOperations {
     private static final Parameter<Integer> ANY_RATE = Parameter.number(
-                    "rate", "Messages per second at most.", 1, 1_000_000)
+                    "rate", "Rate limit, in messages per second.", 1, 1_000_000)
             .map(Long::intValue);
     /** Low enough for senders not to notice, and higher where nothing is copied. */
     private static final Parameter<Integer> RATE = ANY_RATE.or(2_000);
 
     static final Parameter<Integer> DELETE_RATE = ANY_RATE.or(50_000);
-    private static final Parameter<Address> TARGET =
-            Parameter.address("target", "The queue that they go to; it must exist.");
+    private static final Parameter<Address> TARGET = Parameter.address("target", "The target queue; it must exist.");
     private static final Parameter<Optional<String>> PLACE = MessageOperations.PLACE.optional();
     private static final Parameter<?>[] FILTERS = {
         MessageOperations.SELECTOR.notBlank(),
@@ -51,9 +50,10 @@ final class JobOperations {
         PLACE,
         MessageOperations.ID
     };
-    private static final Parameter<Long> ID = Parameter.id("id", "The number of the job.");
-    private static final Parameter<Long> WAIT =
-            Parameter.number("wait", "Seconds to wait for its end.", 0, 10).or(0L);
+    private static final Parameter<Long> ID = Parameter.id("id", "The job ID.");
+    private static final Parameter<Long> WAIT = Parameter.number(
+                    "wait", "Seconds to wait for the job to finish.", 0, 10)
+            .or(0L);
 
     private JobOperations() {}
 
@@ -87,7 +87,7 @@ final class JobOperations {
                         .with(RATE)
                         .does(call -> change(call, Change.COPY)),
                 // by role only: the messages go to destinations that the request does not name
-                destroying("message redrive", "Bring dead letters back to the queue or subscription that gave them up.")
+                destroying("message redrive", "Redrive dead letters to their original queue or subscription.")
                         .with(QUEUE)
                         .with(FILTERS)
                         .with(RATE)
@@ -96,7 +96,7 @@ final class JobOperations {
                         .lists(
                                 JobView.class,
                                 call -> Page.of(call.services().jobs().all())),
-                reading("job show", "Show how far a job has come; of another user, this needs the role viewer.")
+                reading("job show", "Show the progress of a job. Another user's job requires the role viewer.")
                         .by(ConsoleRole.NONE)
                         .with(ID, WAIT)
                         .answers(
@@ -104,7 +104,7 @@ final class JobOperations {
                                 call -> call.services()
                                         .jobs()
                                         .await(ownOr(call, ConsoleRole.VIEWER), 1000 * call.get(WAIT))),
-                changing("job cancel", "End a job; of another user, this needs the role operator.")
+                changing("job cancel", "Cancel a job. Another user's job requires the role operator.")
                         .by(ConsoleRole.NONE)
                         .with(ID)
                         .does(JobOperations::cancel));
@@ -128,7 +128,7 @@ final class JobOperations {
         boolean isOne = call.get(PLACE).isPresent();
         if (!isOne && call.get(MessageOperations.ID).isPresent()) {
             throw AdminError.BAD_REQUEST.because(
-                    "an id does not find a message by itself", "give its place too, or a selector on JMSMessageID");
+                    "an id alone does not locate a message", "give its place too, or a selector on JMSMessageID");
         }
         String start = call.get(PLACE).orElse(MessageListing.FIRST);
         String bounded = steps.next(start, 0).next();
@@ -165,7 +165,7 @@ final class JobOperations {
                 && call.destination(call.get(QUEUE)).consumers() > 0;
         return new Outcome(
                 "Would " + Json.word(request.change()) + " " + count + where
-                        + (someMayStay ? ", except those that consumers hold" : "")
+                        + (someMayStay ? ", except those in flight to consumers" : "")
                         + (isRedrive && count.messages() > 0 ? "; those whose queue or subscription is gone stay" : ""),
                 count.messages(),
                 sample,

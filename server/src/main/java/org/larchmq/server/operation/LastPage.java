@@ -39,8 +39,7 @@ final class LastPage {
                     "the last " + Words.count(limit, "message") + " could not be read in time", "give a lower limit");
         }
         throw AdminError.TOO_LARGE.because(
-                "no match is among the last " + Words.count(searched, "message")
-                        + ", and the time for the search is over",
-                "browse from the first message or from a time; such a search goes on page by page");
+                "no match is among the last " + Words.count(searched, "message") + ", and the search timed out",
+                "browse from the first message or from a time; such a search continues page by page");
     }
 }

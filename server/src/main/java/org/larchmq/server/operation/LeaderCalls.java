@@ -48,7 +48,7 @@ public final class LeaderCalls {
             byte[] answer = Json.text(Map.of("result", result)).getBytes(UTF_8);
             if (answer.length <= Relay.MOST_BYTES) return answer;
             throw AdminError.TOO_LARGE.because(
-                    "the answer is too large to be passed on by a follower", "lower the limit, or ask the leader");
+                    "the response is too large to be forwarded by a follower", "lower the limit, or ask the leader");
         } catch (RuntimeException e) {
             return Json.text(Map.of("problem", AdminException.of(e).problem())).getBytes(UTF_8);
         }

@@ -94,7 +94,7 @@ public final class LiveSettings {
         applied.forEach(name -> inForce.put(name, wanted.get(name)));
         applied.forEach(changed::remove);
         return Outcome.of("The configuration is valid"
-                + (applied.isEmpty() ? "" : ". In force now: " + String.join(", ", applied))
+                + (applied.isEmpty() ? "" : ". Applied: " + String.join(", ", applied))
                 + (changed.isEmpty() ? "" : ". A restart is needed for: " + String.join(", ", changed))
                 + (changed.stream().anyMatch(LiveSettings::isOfDestinations)
                         ? ". 'larchmq destination set' changes the settings of destinations without one"

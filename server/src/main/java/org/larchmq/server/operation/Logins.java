@@ -34,7 +34,7 @@ public final class Logins {
     private static final Parameter<String> PASSWORD =
             Parameter.text("password", "The password.", 1024).or("");
     private static final Parameter<String> TICKET = Parameter.text(
-                    "ticket", "A ticket of 'console', in place of user and password.", 100)
+                    "ticket", "A ticket of 'console', instead of user and password.", 100)
             .or("");
     public static final List<Parameter<?>> PARAMETERS = List.of(USER, PASSWORD, TICKET);
 
@@ -120,13 +120,13 @@ public final class Logins {
             throw refused(
                     caller,
                     AdminError.TOO_MANY.because(
-                            "too many wrong passwords have come from " + from.address(), "wait for a minute"));
+                            "too many wrong passwords from " + from.address(), "wait for a minute"));
         }
         if (!isRight) {
             throw refused(
                     caller,
                     AdminError.UNAUTHENTICATED.because(
-                            "the user or the password is not accepted",
+                            "authentication failed: invalid user name or password",
                             "check both, or ask an administrator for a new password"));
         }
         return caller;
@@ -214,7 +214,8 @@ public final class Logins {
                 .orElseThrow(() -> refused(
                         from,
                         AdminError.UNAUTHENTICATED.because(
-                                "the request names no user, and has no certificate of one", "give user and password")));
+                                "the request has neither a user name nor a client certificate that maps to a user",
+                                "give user and password")));
     }
 
     private boolean isValid(Grantee grantee) {

@@ -38,8 +38,7 @@ public final class MessageOperations {
 
     static final Parameter<String> SELECTOR = Parameter.text("selector", "Only messages that match this JMS selector.")
             .or("");
-    static final Parameter<String> ORIGIN = Parameter.address(
-                    "origin", "Only messages that were taken out of this destination.")
+    static final Parameter<String> ORIGIN = Parameter.address("origin", "Only messages with this original destination.")
             .map(Address::toString)
             .or("");
     static final Parameter<String> ABOUT = Parameter.text(
@@ -48,7 +47,8 @@ public final class MessageOperations {
     static final Parameter<String> CAUSE = Parameter.text(
                     "cause", "Only dead letters with exactly this cause, or with this reason and no cause.")
             .or("");
-    static final Parameter<String> PLACE = Parameter.text("place", "One message, by the place that browse shows.")
+    static final Parameter<String> PLACE = Parameter.text(
+                    "place", "One message, by its position: the 'place' that browse shows.")
             .map(MessageOperations::checkPlace);
     static final Parameter<Optional<String>> ID = Parameter.text(
                     "id", "With a place, the JMSMessageID that must be there. Another message is refused.")
@@ -61,8 +61,10 @@ public final class MessageOperations {
             .optional();
     private static final Parameter<Boolean> LAST =
             Parameter.flag("last", "Show the last page of the messages that match.");
-    private static final Parameter<Optional<Long>> SINCE =
-            Parameter.time("since", "Only messages sent at this time or later.").optional();
+    private static final Parameter<Optional<Long>> SINCE = Parameter.time(
+                    "since",
+                    "Only messages sent at this time or later: a date, a time, or a duration ago such as 10min.")
+            .optional();
     private static final Parameter<Long> PART = Parameter.number("part", "Which part, from 0.", 0, Integer.MAX_VALUE)
             .or(0L);
     private static final Parameter<String> TEXT = Parameter.text("text", "The body.", 128 << 10);
@@ -113,7 +115,7 @@ public final class MessageOperations {
     private static String checkPlace(String text) {
         if (text.matches("\\d[LM]\\d{1,18}")) return text;
         throw AdminError.BAD_REQUEST.because(
-                "'" + text + "' is not the place of a message",
+                "'" + text + "' is not a message position",
                 "give one that 'larchmq message browse' shows, such as 4L120");
     }
 

@@ -33,14 +33,15 @@ public record Parameter<T>(
     private static final int MOST_ITEMS = 250;
 
     static final Parameter<String> AFTER =
-            text("after", "Where to go on: 'next' of the page before.").or("");
-    static final Parameter<Integer> LIMIT = number("limit", "Items on a page at most.", 1, 500)
+            text("after", "Page cursor: the 'next' value of the previous page.").or("");
+    static final Parameter<Integer> LIMIT = number("limit", "Maximum items per page.", 1, 500)
             .map(Long::intValue)
             .or(100);
     static final Parameter<Address> DESTINATION = address("destination", "The name of a queue, or topic://NAME.");
     static final Parameter<Address> QUEUE = address("queue", "The name of the queue.");
-    static final Parameter<Boolean> LEADER = flag("leader", "In a cluster, ask the leader in place of this broker.");
-    public static final Parameter<Boolean> DRY_RUN = flag("dryRun", "Only say what would happen.");
+    static final Parameter<Boolean> LEADER = flag("leader", "In a cluster, ask the leader instead of this broker.");
+    public static final Parameter<Boolean> DRY_RUN =
+            flag("dryRun", "Show what would happen without changing anything.");
 
     static Parameter<String> text(String name, String description) {
         return text(name, description, MOST_CHARS);
@@ -53,7 +54,7 @@ public record Parameter<T>(
                 Json.of("type", "string", "maxLength", mostChars),
                 null,
                 value -> isText(value, mostChars) ? (String) value : null,
-                "a text of at most " + mostChars + " characters");
+                "a string of at most " + mostChars + " characters");
     }
 
     private static boolean isText(Object value, int mostChars) {
@@ -154,7 +155,7 @@ public record Parameter<T>(
                             ? list.stream().map(String.class::cast).toList()
                             : null;
                 },
-                "a list of at most " + MOST_ITEMS + " texts");
+                "a list of at most " + MOST_ITEMS + " strings");
     }
 
     /** Named texts, numbers and booleans; none if not given. */
@@ -173,7 +174,7 @@ public record Parameter<T>(
                             ? Json.object(map)
                             : null;
                 },
-                "an object of at most " + MOST_ITEMS + " texts, numbers and booleans");
+                "an object of at most " + MOST_ITEMS + " strings, numbers and booleans");
     }
 
     Parameter<T> or(T usual) {
@@ -226,6 +227,6 @@ public record Parameter<T>(
         // null is no way to leave a parameter out: a filter that a script failed to set must not mean "all messages"
         T read = arguments.get(name) == null ? null : reader.apply(arguments.get(name));
         if (read != null) return read;
-        throw AdminError.BAD_REQUEST.because("the value of '" + name + "' cannot be used", "give " + expected);
+        throw AdminError.BAD_REQUEST.because("the value of '" + name + "' is invalid", "give " + expected);
     }
 }

@@ -39,10 +39,10 @@ final class PendingOperations {
             .optional();
     private static final Parameter<String> MESSAGE = Parameter.text("id", "The JMSMessageID.");
     private static final Parameter<Optional<String>> ONE = MESSAGE.optional();
-    private static final Parameter<Long> DUE =
-            Parameter.futureTime("due", "The new delivery time, such as 2030-01-31T08:00:00Z.");
+    private static final Parameter<Long> DUE = Parameter.futureTime(
+            "due", "The new delivery time, such as 2030-01-31T08:00:00Z, or a delay such as 10min.");
     private static final Parameter<String> TRANSACTION =
-            Parameter.text("id", "The branch or half message, as list shows it.");
+            Parameter.text("id", "The branch or transactional message, as list shows it.");
     private static final Parameter<String> OWNER = Parameter.text(
             "queue",
             "The name of the queue; with a client id, of a subscription; topic://NAME for unnamed subscribers.");
@@ -55,50 +55,56 @@ final class PendingOperations {
 
     static List<Operation> all() {
         return List.of(
-                reading("schedule list", "List messages whose delivery time has not come, the earliest first.")
+                reading("schedule list", "List scheduled messages, earliest first.")
                         .with(TO, FROM, BEFORE)
                         .paged()
                         .lists(ScheduledView.class, call -> Scan.page(scheduled(call), call.after(), call.limit())),
                 destroying("schedule cancel", "Cancel one delayed message, or all that match.")
                         .with(ONE, TO, FROM, BEFORE, JobOperations.DELETE_RATE)
                         .does(PendingOperations::cancel),
-                changing("schedule move", "Give a delayed message another delivery time.")
+                changing("schedule move", "Reschedule a delayed message.")
                         .with(MESSAGE, DUE)
                         .does(PendingOperations::move),
-                reading("transactions list", "List prepared XA branches and undecided half messages.")
+                reading(
+                                "transactions list",
+                                "List prepared (in-doubt) XA branches and pending transactional (half) messages.")
                         .paged()
                         .lists(
                                 TransactionView.class,
                                 call -> call.read(shard -> shard.transactions(call.afterNumber(), call.limit()))),
                 destroying(
                                 "transactions commit",
-                                "Commit in place of a transaction manager or sender that will not return.")
+                                "Commit manually (heuristically), when the transaction manager or producer will not return.")
                         .with(TRANSACTION)
                         .does(call -> decide(
                                 call, "commit", "Committed", changes -> changes.decide(call.get(TRANSACTION), true))),
                 destroying(
                                 "transactions rollback",
-                                "Roll back in place of a transaction manager or sender that will not return.")
+                                "Roll back manually (heuristically), when the transaction manager or producer will not return.")
                         .with(TRANSACTION)
                         .does(call -> decide(
                                 call,
                                 "roll back",
                                 "Rolled back",
                                 changes -> changes.decide(call.get(TRANSACTION), false))),
-                destroying("transactions forget", "Forget a branch that was decided by hand.")
+                destroying("transactions forget", "Forget a heuristically completed XA branch.")
                         .with(TRANSACTION)
                         .does(call ->
                                 decide(call, "forget", "Forgot", changes -> changes.forget(call.get(TRANSACTION)))),
-                revealing("keys list", "List the keys (JMSXGroupID) that consumers hold or that wait after a failure.")
+                revealing(
+                                "keys list",
+                                "List the message groups (JMSXGroupID) that are assigned to consumers or blocked after a failure.")
                         .with(OWNER, CLIENT)
                         .paged()
                         .lists(
                                 KeyView.class,
                                 call -> call.read(shard -> shard.keys(owner(call), call.afterNumber(), call.limit()))),
-                changing("keys retry", "Try the first message of a waiting key again now.")
+                changing("keys retry", "Redeliver the first message of a blocked message group now.")
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, false)),
-                changing("keys deadletter", "Give up the first message of a waiting key, so that the key goes on.")
+                changing(
+                                "keys deadletter",
+                                "Dead-letter the first message of a blocked message group, so that the group continues.")
                         .with(OWNER, KEY, CLIENT)
                         .does(call -> decideKey(call, true)));
     }
@@ -132,7 +138,7 @@ final class PendingOperations {
     private static Outcome wouldCancel(Call call, MessageId id) {
         Schedule.Outcome found = call.services().node().read(shard -> shard.delayedOutcome(id));
         refuseDueOrUnknown(id, Json.word(found));
-        if (found == Schedule.Outcome.CANCELLED) return Outcome.of("Would do nothing: " + id + " is cancelled already");
+        if (found == Schedule.Outcome.CANCELLED) return Outcome.of("Would do nothing: " + id + " is already cancelled");
         return Outcome.of("Would cancel " + id, 1).withSample(Samples.ofDelayed(call, id));
     }
 
@@ -153,7 +159,7 @@ final class PendingOperations {
                     int cancelled = Collections.frequency(outcomes, "cancelled");
                     int late = outcomes.size() - cancelled;
                     return new MessageChanges.Step(
-                            page.next(), cancelled, 0, late, late == 0 ? "" : "their delivery time had come");
+                            page.next(), cancelled, 0, late, late == 0 ? "" : "they were already due");
                 }));
     }
 
@@ -173,8 +179,7 @@ final class PendingOperations {
 
     private static void refuseDueOrUnknown(MessageId id, String outcome) {
         if (outcome.equals("due"))
-            throw AdminError.CONFLICT.because(
-                    "the delivery time of " + id + " has come", "look for it with 'larchmq message browse'");
+            throw AdminError.CONFLICT.because(id + " is already due", "look for it with 'larchmq message browse'");
         if (outcome.equals("unknown"))
             throw AdminError.NOT_FOUND.because(
                     "there is no delayed message " + id, "look it up with 'larchmq schedule list'");
@@ -207,8 +212,8 @@ final class PendingOperations {
         call.change(changes -> changes.decideKey(owner, call.get(KEY), deadLetters));
         return Outcome.of(
                 deadLetters
-                        ? "Moved the first message of the key to the dead letters"
-                        : "The first message of the key is tried again",
+                        ? "Moved the first message of the group to the dead-letter queue"
+                        : "Redelivering the first message of the group",
                 1);
     }
 }

@@ -50,8 +50,8 @@ public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
     private static byte[] lossNotice(long lines) {
         String message = "LMQ313 " + lines
                 + (lines == 1 ? " line" : " lines")
-                + " of the log were lost here, since nobody read standard error in time. Remedy: read it, or send it to"
-                + " a file";
+                + " of the log were dropped here, because standard error was not read in time. Remedy: read"
+                + " it, or send it to a file";
         LoggingEvent notice = new LoggingEvent();
         notice.setTimeStamp(System.currentTimeMillis());
         notice.setLevel(Level.WARN);

@@ -79,20 +79,20 @@ public record AdminClient(String url, TlsFiles tls, String token) {
             return answer(post(open(path, waitMillis), arguments));
         } catch (ConnectException e) {
             throw new ConnectException(
-                    "nothing listens at " + url + ". Remedy: start the broker, or correct the address");
+                    "nothing is listening at " + url + ". Remedy: start the broker, or correct the address");
         } catch (UnknownHostException e) {
-            throw new IOException("the host of " + url + " is not known. Remedy: correct the address", e);
+            throw new IOException("the host of " + url + " cannot be resolved. Remedy: correct the address", e);
         } catch (SocketTimeoutException e) {
             throw new IOException(
-                    url + " did not answer in time. Remedy: look at the state before you repeat a change", e);
+                    url + " did not answer in time. Remedy: check the state before you repeat a change", e);
         } catch (SSLException e) {
             throw new IOException("TLS with " + url + " failed: " + explain(e), e);
         } catch (TlsException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(
-                    url
-                            + " did not answer as LarchMQ's administration does. Remedy: name the admin.port of a running broker, usually 5681",
+                    url + " did not respond like the LarchMQ admin API. Remedy: name the admin.port of a running"
+                            + " broker, usually 5681",
                     e);
         }
     }
@@ -141,7 +141,7 @@ public record AdminClient(String url, TlsFiles tls, String token) {
         int status = connection.getResponseCode();
         try (InputStream in = status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
             if (in == null && status == 401)
-                throw AdminError.UNAUTHENTICATED.because("the login has ended", "log in again");
+                throw AdminError.UNAUTHENTICATED.because("the login has expired", "log in again");
             Map<String, Object> answer = Json.readObject(in == null ? new byte[0] : in.readNBytes(MOST_ANSWER_BYTES));
             if (status == 200) return answer;
             if (answer.containsKey("remedy")) throw AdminException.read(answer);

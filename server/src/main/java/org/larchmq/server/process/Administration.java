@@ -145,8 +145,8 @@ public final class Administration implements AutoCloseable {
 
     private static void reportEnd(Throwable failure) {
         Optional<String> missing = MissingJar.explain(failure);
-        if (missing.isEmpty()) LOG.error("LMQ414 Administration has ended; clients are still served", failure);
-        else LOG.error("LMQ414 Administration has ended, and clients are still served: {}", missing.get());
+        if (missing.isEmpty()) LOG.error("LMQ414 The admin server has stopped; clients are still served", failure);
+        else LOG.error("LMQ414 The admin server has stopped, and clients are still served: {}", missing.get());
     }
 
     private void sample(Services services) {

@@ -37,7 +37,7 @@ final class AuditSearch {
             Matcher place = PLACE.matcher(text);
             if (place.matches()) return new Place(place.group(1), Long.parseLong(place.group(2)));
             throw new IllegalArgumentException(
-                    "'" + text + "' is not the end of a page; pass 'next' of the page before");
+                    "'" + text + "' is not a valid page cursor; pass 'next' of the previous page");
         }
 
         @Override
@@ -60,7 +60,8 @@ final class AuditSearch {
         for (Path file : files) if (search.found.size() <= limit) search.read(file);
         if (search.sought != null) {
             throw new IllegalArgumentException(
-                    "this broker does not have the audit file in which the page before ended; begin with the first page again");
+                    "this broker does not have the audit file in which the previous page ended; begin with the"
+                            + " first page again");
         }
         return new Audit.Lines(
                 search.found.stream().limit(limit).map(Match::line).toList(),

@@ -56,8 +56,9 @@ final class DecoyKey {
 
     private void warn(IOException why) {
         LOG.warn(
-                "LMQ415 The file {} cannot be used, so a restart can show strangers which users exist: {}."
-                        + " Remedy: restore it, let the broker's user read it and write to its directory, and restart",
+                "LMQ415 The file {} cannot be used, so a restart can reveal to unauthenticated clients which"
+                        + " users exist: {}. Remedy: restore it, let the broker's user read it and write to its"
+                        + " directory, and restart",
                 file,
                 why.toString());
     }

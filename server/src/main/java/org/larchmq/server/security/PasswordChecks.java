@@ -121,7 +121,7 @@ final class PasswordChecks implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             underWay.remove(check.digest, check);
             check.answer.completeExceptionally(new RejectedExecutionException(
-                    MAX_WAITING + " logins wait already to have their passwords checked; try again later", e));
+                    MAX_WAITING + " logins are already queued for authentication; try again later", e));
         }
     }
 

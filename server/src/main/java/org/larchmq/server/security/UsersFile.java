@@ -53,7 +53,7 @@ public final class UsersFile implements RuleStore {
             LOG.info("Read {} users from {}", found.users().size(), file);
             return true;
         } catch (UsersFileException e) {
-            LOG.error("LMQ407 Keeping the users known so far: {}", e.getMessage());
+            LOG.error("LMQ407 Keeping the previously loaded users: {}", e.getMessage());
             return false;
         }
     }
@@ -96,7 +96,7 @@ public final class UsersFile implements RuleStore {
             throw new UsersFileException("the users file " + file + " cannot be read: " + e
                     + ". Remedy: restore it, and let the broker's user read it");
         } catch (IllegalArgumentException e) {
-            throw new UsersFileException("the users file " + file + " is damaged: " + e.getMessage()
+            throw new UsersFileException("the users file " + file + " is corrupt: " + e.getMessage()
                     + ". Remedy: correct it, or restore it from a backup");
         }
     }

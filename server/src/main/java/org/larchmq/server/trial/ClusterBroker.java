@@ -116,7 +116,7 @@ final class ClusterBroker {
     static void awaitInStep(List<ClusterBroker> brokers) throws InterruptedException {
         awaitStatus(
                 brokers,
-                brokers.size() + " replicas in step",
+                brokers.size() + " replicas in sync",
                 text -> IN_STEP.matcher(text).results().count() == brokers.size());
     }
 

@@ -34,20 +34,20 @@ public final class ClusterQuickstart {
     }
 
     private void run(Sandbox sandbox) throws InterruptedException {
-        out.println("What happens to orders when the leading broker of a cluster is killed:\n");
+        out.println("What happens to orders when the leader of a cluster is killed:\n");
         out.flush();
 
         List<ClusterBroker> brokers = start(sandbox);
         ClusterBroker a = brokers.get(0);
         tell("Three brokers a, b and c run as the cluster 'quickstart', and "
-                + leader(brokers).name() + " leads."
-                + "\nAn order is on at least two disks before its send() returns.");
+                + leader(brokers).name()
+                + " is the leader.\nAn order is on at least two disks before its send() returns.");
 
         String url = "failover:(" + a.url() + ")";
         sandbox.sample("SendOrders", url, FIRST_ORDERS);
         List<ReceivedOrder> received =
                 new ArrayList<>(ReceivedOrder.in(sandbox.sample("ReceiveOrders", url, RECEIVED_BEFORE)));
-        tell("SendOrders sent " + FIRST_ORDERS + " orders to " + url + ",\nand ReceiveOrders took orders 1 to "
+        tell("SendOrders sent " + FIRST_ORDERS + " orders to " + url + ",\nand ReceiveOrders received orders 1 to "
                 + RECEIVED_BEFORE + ".");
 
         ClusterBroker killed = leader(brokers);
@@ -64,13 +64,13 @@ public final class ClusterQuickstart {
         ClusterBroker next = leader(left);
         long electedMillis = millisSince(killedAt);
         sending.awaitSuccess(Sandbox.PATIENCE_SECONDS);
-        tell("Broker " + next.name() + " led after " + electedMillis
-                + " ms. SendOrders saw no error and went on; its longest" + " send() took "
-                + sending.longestPauseMillis() + " ms.");
+        tell("Broker " + next.name() + " became the leader after " + electedMillis
+                + " ms. SendOrders saw no error and continued; its longest send() took " + sending.longestPauseMillis()
+                + " ms.");
 
         receiveRest(sandbox, url(left), received);
         check(received);
-        tell("ReceiveOrders, run again, took orders " + (RECEIVED_BEFORE + 1) + " to " + ORDERS
+        tell("ReceiveOrders, run again, received orders " + (RECEIVED_BEFORE + 1) + " to " + ORDERS
                 + ": in order, none missing, none twice.");
 
         long startedAt = System.nanoTime();
@@ -78,8 +78,8 @@ public final class ClusterQuickstart {
         ClusterBroker.awaitInStep(brokers);
         long backMillis = millisSince(startedAt);
         long equal = SameLogs.awaitEqual(killed.data(), next.data());
-        tell("Broker " + killed.name() + " was started again, and was in step after " + backMillis
-                + " ms, JVM included. Its log" + " and that of " + next.name() + "\nare the same, byte by byte, up to "
+        tell("Broker " + killed.name() + " was restarted, and was in sync after " + backMillis
+                + " ms, JVM included. Its log and that of " + next.name() + "\nare the same, byte by byte, up to "
                 + equal + ".");
 
         for (ClusterBroker broker : brokers) broker.process().kill();

@@ -86,15 +86,15 @@ class ContextCommandTest {
             assertThat(ok("whoami")).contains("ann");
 
             AdminClient removed = Contexts.load().client("live");
-            assertThat(ok("context", "remove", "live")).doesNotContain("not logged out");
+            assertThat(ok("context", "remove", "live")).doesNotContain("not revoked");
             assertThatThrownBy(() -> removed.call("whoami", Map.of()))
                     .isInstanceOfSatisfying(
                             AdminException.class, e -> assertThat(e.error()).isEqualTo(AdminError.UNAUTHENTICATED));
             assertThat(listed()).containsExactly("test");
-            fails(ExitCodes.USAGE, "no broker is named", "whoami");
+            fails(ExitCodes.USAGE, "no broker is specified", "whoami");
             fails(ExitCodes.USAGE, "there is no context 'live'", "context", "use", "live");
         }
-        assertThat(ok("context", "remove", "test")).contains("Removed context 'test'", "not logged out");
+        assertThat(ok("context", "remove", "test")).contains("Removed context 'test'", "not revoked");
         assertThat(listed()).isEmpty();
     }
 
@@ -117,6 +117,6 @@ class ContextCommandTest {
         String said = ok("tls", "self-signed", file("tls"), "--name", "mq.example.org,10.0.0.1");
         assertThat(said).contains("tls.key=" + file("tls/key.pem"));
         assertThat(said).contains("tls://mq.example.org?trust=" + file("tls/certificate.pem"));
-        fails(ExitCodes.FAILED, "is there already", "tls", "self-signed", file("tls"));
+        fails(ExitCodes.FAILED, "already exists", "tls", "self-signed", file("tls"));
     }
 }

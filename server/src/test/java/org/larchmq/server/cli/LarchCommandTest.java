@@ -61,7 +61,7 @@ class LarchCommandTest {
                 "repair --data no-such-directory           | 1 | there is no directory no-such-directory",
                 "config --set network.port=70000           | 2 | network.port must be from 0 to 65535",
                 "user remove bob --data no-such-directory  | 1 | there is no user 'bob'",
-                "user add $x --data no-such-directory      | 2 | belong to the broker",
+                "user add $x --data no-such-directory      | 2 | are reserved for the broker",
                 "user                                      | 2 | one of add, set, remove, list is missing",
                 "quickstart                                | 1 | runs from the distribution"
             })

@@ -21,7 +21,7 @@ class VerifyCommandTest {
         assertThat(run("verify")).contains("the segment file is missing").doesNotContain("not checked");
 
         Files.write(data.resolve("queues/000000.pages"), new byte[0]);
-        assertThat(run("verify")).contains("not checked: ", "oldest files", "no damage in what was checked");
+        assertThat(run("verify")).contains("not checked: ", "oldest files", "no corruption in what was checked");
         assertThat(run("repair")).contains("not checked: ", "oldest files");
     }
 
@@ -29,7 +29,7 @@ class VerifyCommandTest {
     void aDamagedCheckpointIsNamedAsAGapInTheCheck() throws Exception {
         Files.createDirectories(data.resolve("commitlog"));
         Files.writeString(Files.createDirectories(data.resolve("catalog")).resolve("anchor"), "damaged");
-        assertThat(run("verify")).contains("not checked: ", "checkpoint", "no damage in what was checked");
+        assertThat(run("verify")).contains("not checked: ", "checkpoint", "no corruption in what was checked");
     }
 
     private String run(String command) {

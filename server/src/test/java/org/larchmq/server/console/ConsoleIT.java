@@ -203,7 +203,7 @@ class ConsoleIT {
                 .type("user", "ann")
                 .type("password", "wrong")
                 .click("Log in")
-                .sees("not accepted")
+                .sees("invalid user name or password")
                 .inspect("login");
     }
 
@@ -230,7 +230,7 @@ class ConsoleIT {
                 .sees("{\"order\":3,");
         browser.click("Copy")
                 .type("target", "nowhere")
-                .preview("no queue 'nowhere'")
+                .preview("queue 'nowhere' does not exist")
                 .type("target", "archive")
                 .preview("Would copy 4")
                 .confirm("Copy", "Job");
@@ -328,7 +328,7 @@ class ConsoleIT {
         browser.click("Add user")
                 .type("user", "bob")
                 .clickIn("//dialog", "Add user")
-                .sees("exists already")
+                .sees("already exists")
                 .clickIn("//dialog", "Back");
         browser.type("user", "bob")
                 .type("destination", "orders.eu")

@@ -19,9 +19,9 @@ class BoundTest {
     @Test
     void itTakesEightCallersToFillAllPlaces() throws Exception {
         enter("eve", 9);
-        assertThatThrownBy(() -> enter("eve", 1)).hasMessageContaining("kept for callers who have none");
+        assertThatThrownBy(() -> enter("eve", 1)).hasMessageContaining("reserved for other callers");
         for (int i = 0; i < 7; i++) enter("user " + i, 1);
-        assertThatThrownBy(() -> enter("ann", 1)).hasMessageContaining("16 requests are under way");
+        assertThatThrownBy(() -> enter("ann", 1)).hasMessageContaining("16 requests are in progress");
         bound.leave("eve");
         enter("ann", 1);
     }

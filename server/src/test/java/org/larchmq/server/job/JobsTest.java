@@ -51,7 +51,7 @@ class JobsTest {
             throw AdminError.NOT_READY.because("another broker leads", "try again in a moment");
         });
         assertThat(job.state()).isEqualTo(State.INTERRUPTED);
-        assertThat(job.problem()).contains("Remedy: look at the queues, and start it again");
+        assertThat(job.problem()).contains("Remedy: check the queues, and start it again");
     }
 
     /** The steps of 'schedule cancel' ask for the shard each time, and a follower has none. */
@@ -80,7 +80,7 @@ class JobsTest {
             Jobs.Steps anHourEach = (from, most) -> new Step("more", 3_600, 0, 0, "");
             for (int i = 0; i < Jobs.MOST_RUNNING; i++)
                 jobs.start(new Jobs.Plan("move", 1_000, 1, "first", anHourEach), "user" + i, ended -> {});
-            assertThatThrownBy(() -> start(jobs, 1, anHourEach)).hasMessageContaining("running already");
+            assertThatThrownBy(() -> start(jobs, 1, anHourEach)).hasMessageContaining("already running");
             jobs.cancel(1);
             assertThat(jobs.await(1, PATIENCE_MILLIS))
                     .extracting("state", "done")

@@ -43,7 +43,7 @@ class AccessOperationsTest {
     @Test
     void addingARoleThatExistsSaysSo() throws IOException {
         assertThat(broker.call("role add", "role", "shop")).containsEntry("summary", "Added role 'shop'");
-        assertThat(broker.call("role add", "role", "shop")).containsEntry("summary", "Role 'shop' exists already");
+        assertThat(broker.call("role add", "role", "shop")).containsEntry("summary", "Role 'shop' already exists");
     }
 
     @Test

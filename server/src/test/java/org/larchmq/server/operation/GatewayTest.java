@@ -72,7 +72,7 @@ class GatewayTest {
         broker.call("permission grant", "role", "everybody", "permissions", "manage", "pattern", "orders");
         AdminClient ann = broker.addUser("ann");
         Map<String, String> orders = Map.of("destination", "orders");
-        assertThatThrownBy(() -> ann.call("destination pause", orders)).hasMessageContaining("kept for operators");
+        assertThatThrownBy(() -> ann.call("destination pause", orders)).hasMessageContaining("reserved for operators");
         broker.addUser("otto", "operator").call("destination pause", orders);
         broker.call("destination set", "destination", "orders", "setting", "ordering", "value", "none");
         ann.call("destination resume", orders); // needs no room
@@ -87,7 +87,7 @@ class GatewayTest {
         AdminClient ann = broker.addUser("ann");
         AdminClient bob = broker.addUser("bob");
         for (AdminClient user : List.of(ann, ann, ann, bob, bob, bob)) user.call("message copy", slowCopy);
-        assertThatThrownBy(() -> bob.call("message copy", slowCopy)).hasMessageContaining("kept for operators");
+        assertThatThrownBy(() -> bob.call("message copy", slowCopy)).hasMessageContaining("reserved for operators");
         assertThat(broker.addUser("otto", "operator").call("message copy", slowCopy))
                 .containsKey("job");
     }
@@ -198,7 +198,7 @@ class GatewayTest {
         assertThat(broker.call("reload"))
                 .containsEntry(
                         "summary",
-                        "The configuration is valid. In force now: checks.lag. A restart is needed for: store.flush");
+                        "The configuration is valid. Applied: checks.lag. A restart is needed for: store.flush");
         assertThat(broker.larchmq("check", "lag").exitCode()).isEqualTo(1);
         assertThat(broker.items("settings"))
                 .contains(Map.of("name", "store.flush", "value", "sync", "origin", "default"));

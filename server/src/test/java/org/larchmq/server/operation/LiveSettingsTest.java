@@ -38,8 +38,9 @@ class LiveSettingsTest {
     void theSettingsOfLoginsHoldWithoutARestart() throws Exception {
         try (var broker = new AdministeredBroker(data).start()) {
             assertThat(reload(broker, "security:\n  anonymous: false\n  mechanisms: SCRAM-SHA-256\n"))
-                    .endsWith("In force now: security.anonymous, security.mechanisms");
-            assertThatThrownBy(() -> new Shop(broker.port()).close()).hasMessageContaining("without a user name");
+                    .endsWith("Applied: security.anonymous, security.mechanisms");
+            assertThatThrownBy(() -> new Shop(broker.port()).close())
+                    .hasMessageContaining("anonymous access is disabled");
             reload(broker, "security:\n  anonymous: true\n");
             new Shop(broker.port()).close();
         }
@@ -51,7 +52,8 @@ class LiveSettingsTest {
         try (var broker = new AdministeredBroker(data).start()) {
             assertThat(reload(broker, "security:\n  anonymous: true\n"))
                     .endsWith("A restart is needed for: network.insecure, security.anonymous");
-            assertThatThrownBy(() -> new Shop(broker.port()).close()).hasMessageContaining("without a user name");
+            assertThatThrownBy(() -> new Shop(broker.port()).close())
+                    .hasMessageContaining("anonymous access is disabled");
         }
     }
 

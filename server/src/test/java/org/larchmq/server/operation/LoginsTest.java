@@ -53,7 +53,8 @@ class LoginsTest {
     @Test
     void tenWrongPasswordsBlockThatUserFromThatAddressForAMinute() {
         for (int i = 0; i < 10; i++)
-            assertThatThrownBy(() -> logins.byPassword(HERE, "ann", "wrong")).hasMessageContaining("not accepted");
+            assertThatThrownBy(() -> logins.byPassword(HERE, "ann", "wrong"))
+                    .hasMessageContaining("invalid user name or password");
         assertThatThrownBy(() -> logins.byPassword(HERE, "ann", "right")).hasMessageContaining("wait for a minute");
         logins.byPassword(HERE, "bob", "right");
         logins.byPassword(new Caller("", "192.0.2.2", "http", false), "ann", "right");

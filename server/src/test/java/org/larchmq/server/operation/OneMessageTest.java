@@ -71,7 +71,7 @@ class OneMessageTest {
     @Test
     void anIdWithoutAPlaceDoesNotMeanAllMessages() throws IOException {
         assertThatThrownBy(() -> broker.call("message delete", "queue", "orders", "id", old.get("id")))
-                .hasMessageContaining("an id does not find a message");
+                .hasMessageContaining("an id alone does not locate a message");
         assertThat(broker.unsettled("orders")).isEqualTo(1);
     }
 }

@@ -51,7 +51,7 @@ class BrokerProcessTest {
             assertThat(broker.awaitExit()).isZero();
             assertThat(broker.errors())
                     .doesNotContain("\tat ")
-                    .contains("Java " + System.getProperty("java.version"), "heap up to", "memory outside of it up to")
+                    .contains("Java " + System.getProperty("java.version"), "heap up to", "direct memory up to")
                     .contains("Data directory " + data, "store.flush=sync", "0 users in", "security.anonymous=true")
                     .contains("limits.maxMessage=100MiB", "network.port=0", "listens on 127.0.0.1:" + port);
             assertThat(RunningBroker.read(data)).isEmpty();
@@ -130,7 +130,7 @@ class BrokerProcessTest {
         assertThat(RunningBroker.read(data).orElseThrow().process()).isEmpty();
         try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
             assertThat(verify.awaitExit()).as(verify.errors()).isZero();
-            assertThat(verify.nextLine()).endsWith("no damage");
+            assertThat(verify.nextLine()).endsWith("no corruption");
         }
         try (LarchProcess broker = start(data)) {
             broker.awaitReady();
@@ -173,8 +173,8 @@ class BrokerProcessTest {
 
         try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
             assertThat(verify.awaitExit()).as(verify.errors()).isEqualTo(4);
-            assertThat(verify.nextLine()).startsWith("damage: ").contains("file=", "position=");
-            assertThat(verify.nextLine()).contains("1 range is damaged", "larchmq repair --data " + data);
+            assertThat(verify.nextLine()).startsWith("corruption: ").contains("file=", "position=");
+            assertThat(verify.nextLine()).contains("1 range is corrupt", "larchmq repair --data " + data);
         }
         try (LarchProcess broker = start(data)) {
             assertRefused(broker, "commitlog");
@@ -182,7 +182,7 @@ class BrokerProcessTest {
         }
         try (LarchProcess repair = LarchProcess.main(directory, "repair", "--data", data.toString())) {
             assertThat(repair.awaitExit()).as(repair.errors()).isZero();
-            assertThat(repair.nextLine()).startsWith("given up: ");
+            assertThat(repair.nextLine()).startsWith("discarded: ");
         }
         try (LarchProcess broker = start(data)) {
             broker.awaitReady();
@@ -255,7 +255,7 @@ class BrokerProcessTest {
         setWritable(data, false);
         try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
             assertThat(verify.awaitExit()).as(verify.errors()).isZero();
-            assertThat(verify.nextLine()).endsWith("no damage");
+            assertThat(verify.nextLine()).endsWith("no corruption");
             assertThat(listing(data)).isEqualTo(before); // also for a user whom the permissions do not stop
         } finally {
             setWritable(data, true);

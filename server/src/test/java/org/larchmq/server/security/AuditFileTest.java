@@ -89,7 +89,7 @@ class AuditFileTest {
 
         for (int i = 0; i < 600; i++) audit.record(AuditEvent.ok(ALICE, "user.set", "w" + i, ""));
         assertThatThrownBy(() -> audit.newest("", second, 30)).hasMessageContaining("begin with the first page");
-        assertThatThrownBy(() -> audit.newest("", "30", 30)).hasMessageContaining("not the end of a page");
+        assertThatThrownBy(() -> audit.newest("", "30", 30)).hasMessageContaining("not a valid page cursor");
     }
 
     @Test

@@ -47,7 +47,7 @@ class OwnClientIdsTest {
         assertThatThrownBy(() -> connect(uri, "eve").close())
                 .isInstanceOf(InvalidClientIDException.class)
                 .hasMessageContaining(
-                        "user 'eve' may not take the client id '" + ID + "', which belongs to user 'shop'");
+                        "user 'eve' may not use the client id '" + ID + "', which belongs to user 'shop'");
         try (Connection shop = connect(uri, "shop")) {
             assertThat(shop.getClientID()).isEqualTo(ID);
         }

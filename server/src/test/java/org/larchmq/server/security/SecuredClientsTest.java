@@ -78,10 +78,10 @@ class SecuredClientsTest {
         assertThat(refusal(server.uri(), "eve", SecuredBroker.PASSWORD).replace("eve", "alice"))
                 .isEqualTo(refusal(server.uri(), "alice", "wrong"))
                 .isEqualTo(refusal(server.uri(), "alice", ""))
-                .isEqualTo(
-                        "user 'alice' or the password is not accepted; check both, or have a new password set with `larchmq user add`");
+                .isEqualTo("user 'alice' failed authentication: invalid user name or password; check both, or have a"
+                        + " new password set with `larchmq user add`");
         assertThat(refusal(server.uri(), "", ""))
-                .isEqualTo("the broker does not take connections without a user name; give a user and a password");
+                .isEqualTo("authentication is required: anonymous access is disabled; give a user and a password");
     }
 
     @Test
@@ -89,8 +89,8 @@ class SecuredClientsTest {
         try (WirePeer peer = hello(SecuredBroker.PASSWORD)) {
             assertThat(peer.fatal())
                     .isEqualTo(
-                            "the broker takes only the login mechanisms [SCRAM-SHA-256] on this connection; use one of them, or see"
-                                    + " security.mechanisms (PLAIN needs TLS or loopback)");
+                            "the broker accepts only the authentication mechanisms [SCRAM-SHA-256] on this connection;"
+                                    + " use one of them, or see security.mechanisms (PLAIN needs TLS or loopback)");
         }
     }
 
@@ -115,7 +115,7 @@ class SecuredClientsTest {
             server.change(rules -> rules.withUser(
                     "alice", user -> user.withVerifier(ScramVerifier.ofNobody().text())));
             peer.write(FrameType.AUTH, out -> out.putShortString(proof));
-            assertThat(peer.fatal()).contains("not accepted");
+            assertThat(peer.fatal()).contains("invalid user name or password");
         }
     }
 

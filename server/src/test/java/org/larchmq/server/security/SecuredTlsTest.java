@@ -107,11 +107,11 @@ class SecuredTlsTest {
             assertThatThrownBy(() -> shop.createProducer().send(shop.createQueue("other"), "x"))
                     .hasMessageContaining("user 'shop' lacks");
         }
-        assertThatThrownBy(() -> connect(showing(0) + "&user=alice")).hasMessageContaining("not accepted");
+        assertThatThrownBy(() -> connect(showing(0) + "&user=alice"))
+                .hasMessageContaining("invalid user name or password");
         assertThatThrownBy(() -> connect(showing(1)))
-                .hasMessage(
-                        "the client's certificate stands for no user of the broker; give a user and a password, or check"
-                                + " tls.userFromSubject and `larchmq user list`");
+                .hasMessage("authentication failed: the client certificate maps to no user; give a user and a password,"
+                        + " or check tls.userFromSubject and `larchmq user list`");
     }
 
     @Test

@@ -59,8 +59,7 @@ final class CatalogAnchor {
     }
 
     StoreException damaged() {
-        return new StoreException(
-                StoreError.DAMAGED_CATALOG, disk.describe(path), 0, "the anchor is not what was written", null);
+        return new StoreException(StoreError.DAMAGED_CATALOG, disk.describe(path), 0, "the anchor is corrupt", null);
     }
 
     void delete() {

@@ -143,7 +143,7 @@ final class CatalogFile implements AutoCloseable {
     private void copyCurrent(RecordSink sink) {
         CatalogBlocks.Reader reader = new CatalogBlocks.Reader(file);
         while (reader.endOffset() < endOffset) {
-            if (!reader.next()) throw damagedAt(reader.endOffset(), "a block is not what was written any more");
+            if (!reader.next()) throw damagedAt(reader.endOffset(), "a block is corrupt");
             for (Record record : reader.records()) {
                 Place place = places.get(record.key());
                 if (place != null && place.offset == record.offset()) sink.accept(record);

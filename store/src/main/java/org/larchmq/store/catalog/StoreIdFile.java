@@ -40,8 +40,8 @@ final class StoreIdFile {
         Optional<StoreId> known = read(disk);
         if (known.isEmpty() && used) {
             LOG.warn(
-                    "LMQ121 The id of the store is missing or damaged, and a new one is made. Clients that wait for the outcome of"
-                            + " a commit are told that it is not known [file={} offset=0]",
+                    "LMQ121 The id of the store is missing or corrupt, and a new one is generated. Clients that"
+                            + " wait for the outcome of a commit are told that it is not known [file={} offset=0]",
                     disk.describe(PATH));
         }
         StoreId id = known.orElseGet(() -> StoreId.random(randomness));

@@ -46,7 +46,7 @@ record CloseMarker(long endOffset, boolean headComplete) {
 
     private static Optional<CloseMarker> damaged(Disk disk, String directory) {
         LOG.warn(
-                "LMQ123 A marker is damaged [file={} offset=0]; the log is read as after a crash",
+                "LMQ123 A marker is corrupt [file={} offset=0]; the log is read as after a crash",
                 disk.describe(path(directory)));
         return Optional.empty();
     }

@@ -108,7 +108,7 @@ final class EpochIndex {
     }
 
     private StoreException hiddenBy(long gap) {
-        String detail = "the epoch of the damaged entries from physicalOffset " + gap + " on is not known";
+        String detail = "the epoch of the corrupt entries from physicalOffset " + gap + " on is not known";
         return files.find(gap).failure(StoreError.DAMAGED_ENTRY, gap, detail);
     }
 

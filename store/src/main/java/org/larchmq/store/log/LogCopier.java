@@ -37,7 +37,8 @@ final class LogCopier {
      * @throws StoreException DISK_FULL, and nothing was appended; any other one ends the log
      */
     void append(LogRange range, EpochIndex epochs) {
-        if (appender.hasAppended()) throw new IllegalStateException("a log that was led takes no copies");
+        if (appender.hasAppended())
+            throw new IllegalStateException("a leader's log does not accept replicated entries");
         boolean begins = begins(range);
         boolean inHead = check(range);
         boolean isBulk = space.isBulk(range.bytes().remaining());
@@ -64,13 +65,13 @@ final class LogCopier {
         Segment last = files.last();
         long end = appender.endOffset();
         if (last != null && end < last.endOffset()) {
-            if (!range.segment().equals(SegmentShape.of(last))) throw refused(range, "their segment is another one");
-            if (range.from() != end) throw refused(range, "this log goes on at " + end);
+            if (!range.segment().equals(SegmentShape.of(last))) throw refused(range, "they belong to another segment");
+            if (range.from() != end) throw refused(range, "this log continues at " + end);
             return false;
         }
         boolean follows = range.segment().baseOffset() == end
                 && range.from() == range.segment().firstEntryOffset();
-        if (!follows) throw refused(range, "this log goes on with a segment at " + end);
+        if (!follows) throw refused(range, "this log continues with a segment at " + end);
         return true;
     }
 
@@ -90,7 +91,7 @@ final class LogCopier {
             entries.next();
             long left = segment.endOffset() - entries.offset();
             if (left != 0 && (isFiller || left < EntryFormat.HEADER_BYTES)) {
-                throw refused(range, "the segment cannot go on at " + entries.offset());
+                throw refused(range, "the segment cannot continue at " + entries.offset());
             }
         }
         if (entries.problem() != null) throw refused(range, entries.problem());
@@ -134,7 +135,7 @@ final class LogCopier {
      * @param epoch  of that entry
      */
     void cutAt(long offset, int epoch) {
-        if (appender.hasAppended()) throw new IllegalStateException("a log that was led is not cut");
+        if (appender.hasAppended()) throw new IllegalStateException("a leader's log cannot be truncated");
         files.cutAt(offset);
         try {
             long end = appender.endOffset();
@@ -157,7 +158,7 @@ final class LogCopier {
 
     /** Deletes the whole log, so that it goes on with a segment that begins at an offset. */
     void beginAt(long offset) {
-        if (appender.hasAppended()) throw new IllegalStateException("a log that was led is not given up");
+        if (appender.hasAppended()) throw new IllegalStateException("a leader's log cannot be discarded");
         files.cutAt(0);
         try {
             space.discardAfter(0);

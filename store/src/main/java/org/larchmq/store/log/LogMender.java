@@ -56,7 +56,7 @@ final class LogMender {
         boolean isWhole = entries.problem() == null
                 && entries.offset() == range.to()
                 && entries.position() == range.bytes().remaining();
-        if (!isWhole) throw new RefusedRange(range, "they are damaged at " + entries.offset());
+        if (!isWhole) throw new RefusedRange(range, "they are corrupt at " + entries.offset());
         write(segment, range);
     }
 
@@ -67,7 +67,7 @@ final class LogMender {
             segment.write(range.bytes().duplicate(), range.from());
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;
-            throw new RefusedRange(range, "the disk has no room for them");
+            throw new RefusedRange(range, "the disk has no space for them");
         }
         boolean grows = writtenTo > segment.allocatedTo();
         segment.force(grows);

@@ -264,8 +264,8 @@ final class LogRecovery {
 
     private static void warnOfRest(Segment segment, long from, long bytes) {
         LOG.warn(
-                "LMQ124 Space prepared after the end of the log is damaged; no entry was there, nothing is lost, and the space is"
-                        + " prepared again [file={} offset={} bytes={}]",
+                "LMQ124 Preallocated space after the end of the log is corrupt; no entry was there, nothing"
+                        + " is lost, and the space is preallocated again [file={} offset={} bytes={}]",
                 segment.file(),
                 from - segment.baseOffset(),
                 bytes);

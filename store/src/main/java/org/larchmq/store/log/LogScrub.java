@@ -88,7 +88,7 @@ public final class LogScrub {
         segment.read(header, segment.baseOffset());
         boolean valid = !header.hasRemaining() && SegmentHeader.isValid(header.clear(), segment.baseOffset(), checksum);
         if (!valid) {
-            found(segment, segment.baseOffset(), segment.firstEntryOffset(), "the header of the segment is damaged");
+            found(segment, segment.baseOffset(), segment.firstEntryOffset(), "the header of the segment is corrupt");
         }
     }
 

@@ -68,7 +68,7 @@ public final class LogVerifier {
         long base = damage.segment() == null ? damage.from() : damage.segment().baseOffset();
         String what = damage.segment() == null
                 ? "the segment file is missing"
-                : damage.headerOnly() ? "the header of the segment file is damaged" : "no valid entry";
+                : damage.headerOnly() ? "the header of the segment file is corrupt" : "no valid entry";
         return new VerifyReport.Fault(
                 damage.file(), damage.from() - base, damage.from(), damage.to() - damage.from(), what);
     }

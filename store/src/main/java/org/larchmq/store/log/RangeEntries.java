@@ -33,13 +33,13 @@ final class RangeEntries {
     boolean hasEntry() {
         if (available - at < EntryFormat.HEADER_BYTES) return false;
         if (!EntryFormat.isPlausible(bytes, at, offset, segment.salt(), segment.endOffset())) {
-            problem = "no entry stands at physicalOffset " + offset;
+            problem = "no entry starts at physicalOffset " + offset;
             return false;
         }
         int checkedBytes = storedBytes();
         if (checkedBytes > available - at) return false;
         if (bytes.getInt(at + EntryFormat.CRC) != EntryFormat.crc(bytes, at, checkedBytes, offset, checksum)) {
-            problem = "the checksum of the entry at physicalOffset " + offset + " differs";
+            problem = "the checksum of the entry at physicalOffset " + offset + " does not match";
             return false;
         }
         return true;

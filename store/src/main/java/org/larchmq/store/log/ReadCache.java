@@ -147,7 +147,7 @@ final class ReadCache {
         }
         int crc = memory.getInt(at + EntryFormat.CRC);
         if (crc != EntryFormat.crc(memory, at, EntryFormat.aligned(sizeBytes), offset, checksum)) {
-            String detail = "the checksum of the entry at physicalOffset " + offset + " differs";
+            String detail = "the checksum of the entry at physicalOffset " + offset + " does not match";
             throw damaged(segment, offset, detail);
         }
     }

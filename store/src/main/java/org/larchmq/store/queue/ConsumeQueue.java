@@ -324,7 +324,7 @@ public final class ConsumeQueue {
     }
 
     private IllegalArgumentException noRow(long queueOffset) {
-        return new IllegalArgumentException("queue %d has no row of queueOffset %d; it goes from %d to %d"
+        return new IllegalArgumentException("queue %d has no entry at queueOffset %d; it goes from %d to %d"
                 .formatted(queueId, queueOffset, startOffset, endOffset()));
     }
 }

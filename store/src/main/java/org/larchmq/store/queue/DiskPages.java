@@ -89,8 +89,7 @@ final class DiskPages implements Pages {
         if (allocator.isUsed(pageId)) return Optional.of(files.damaged(pageId, "page " + pageId));
         StoreException found = files.damaged(
                 pageId,
-                "page " + pageId
-                        + " is not in use, so nothing is lost; it is cleared (a write that a crash cut short looks the same)");
+                "page " + pageId + " is not in use, so nothing is lost; it is cleared (a torn write looks the same)");
         scratch.clear().put(new byte[PageFormat.PAGE_BYTES]);
         try {
             files.write(pageId, scratch);

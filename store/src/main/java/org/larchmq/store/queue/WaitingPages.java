@@ -94,7 +94,7 @@ final class WaitingPages {
     void checkCheckpoint() {
         StoreException missing = missingInCheckpoint;
         if (missing == null) return;
-        String detail = "queue pages wait in memory for room, and the checkpoint waits with them";
+        String detail = "queue pages wait in memory for disk space, and the checkpoint waits with them";
         throw new StoreException(missing.error(), missing.file(), missing.offset(), detail, missing);
     }
 

@@ -81,7 +81,7 @@ class CatalogFileTest {
         simulated.flipBit(old.path(), 50 * 8);
         assertThatThrownBy(() -> CatalogFile.create(disk, "c", old, put(2)))
                 .hasMessageContaining("DAMAGED_CATALOG")
-                .hasMessageContaining("a block is not what was written any more");
+                .hasMessageContaining("a block is corrupt");
     }
 
     @Test

@@ -56,7 +56,7 @@ class DamagedEpochsTest {
     }
 
     private static String describe(List<LogRange> run) {
-        return run.size() + " damaged entries from " + run.get(0).from();
+        return run.size() + " corrupt entries from " + run.get(0).from();
     }
 
     private static <T> void assertRightOrRefused(Supplier<T> answer, T right, String as) {

@@ -36,14 +36,14 @@ class LogCopierTest {
 
     @Test
     void anEntryMustLeaveRoomForAFiller() {
-        assertRefused(one(64, LogFixture.MESSAGE, 4000, 1), "cannot go on at 4064");
+        assertRefused(one(64, LogFixture.MESSAGE, 4000, 1), "cannot continue at 4064");
         assertTaken(one(64, LogFixture.MESSAGE, 3992, 1));
         assertTaken(one(4056, EntryFormat.FILLER, 40, 1));
     }
 
     @Test
     void aFillerMustReachTheEndOfItsSegment() {
-        assertRefused(one(64, EntryFormat.FILLER, 1000, 1), "cannot go on at 1064");
+        assertRefused(one(64, EntryFormat.FILLER, 1000, 1), "cannot continue at 1064");
     }
 
     @Test

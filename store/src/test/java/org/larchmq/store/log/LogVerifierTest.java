@@ -42,7 +42,7 @@ class LogVerifierTest {
         assertThat(LogVerifier.verify(disk, "commitlog").faults())
                 .extracting(VerifyReport.Fault::description)
                 .containsExactly(
-                        "no valid entry", "the header of the segment file is damaged", "the segment file is missing");
+                        "no valid entry", "the header of the segment file is corrupt", "the segment file is missing");
         assertThat(LogVerifier.verify(disk, "commitlog").faults())
                 .extracting(VerifyReport.Fault::physicalOffset)
                 .containsExactly(offsets.get(3), 4096L, 8192L);

@@ -301,13 +301,13 @@ class ReplicaLogTest {
         ReplicaFixture.write(leader, random, 30);
         LogRange first = leader.copy().read(0, 500);
         LogRange second = leader.copy().read(first.to(), 500);
-        assertThatThrownBy(() -> follower.copy().append(second)).hasMessageContaining("goes on with a segment at 0");
+        assertThatThrownBy(() -> follower.copy().append(second)).hasMessageContaining("continues with a segment at 0");
         follower.copy().append(first);
         LogRange later = leader.copy().read(second.to(), 500);
-        assertThatThrownBy(() -> follower.copy().append(later)).hasMessageContaining("goes on at " + first.to());
+        assertThatThrownBy(() -> follower.copy().append(later)).hasMessageContaining("continues at " + first.to());
         SegmentShape other = new SegmentShape(0, 8192, first.segment().salt(), false);
         LogRange elsewhere = new LogRange(other, second.from(), second.to(), second.bytes());
-        assertThatThrownBy(() -> follower.copy().append(elsewhere)).hasMessageContaining("segment is another one");
+        assertThatThrownBy(() -> follower.copy().append(elsewhere)).hasMessageContaining("belong to another segment");
         LogRange longer = new LogRange(second.segment(), second.from(), second.to() + 8, second.bytes());
         assertThatThrownBy(() -> follower.copy().append(longer)).hasMessageContaining("they end at " + second.to());
         follower.copy().append(second);

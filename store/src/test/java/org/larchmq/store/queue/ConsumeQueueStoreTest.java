@@ -107,7 +107,7 @@ class ConsumeQueueStoreTest {
         assertThat(queue.hasRow(500_000)).isFalse();
         assertThatThrownBy(() -> queue.read(500_000, row))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("queue 1 has no row of queueOffset 500000");
+                .hasMessageContaining("queue 1 has no entry at queueOffset 500000");
         assertThatThrownBy(() -> queue.update(500_000, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThat(queue.append(5, 1, 0, 0)).isEqualTo(1_000_000_000_000L);
         queue.skipTo(7); // long past

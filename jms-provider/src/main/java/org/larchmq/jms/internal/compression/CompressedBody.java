@@ -68,14 +68,14 @@ public final class CompressedBody {
             throw JmsErrors.exhausted(
                     ClientError.MESSAGE_TOO_LARGE,
                     "the body of the message has " + bodyBytes + " bytes when it is decompressed, at most "
-                            + maxBodyBytes + " are taken (limits.maxMessage of the broker)");
+                            + maxBodyBytes + " are allowed (limits.maxMessage of the broker)");
         }
         return bodyBytes;
     }
 
     private static MessageFormatException damaged(Compression compression, String why, Throwable cause) {
         return JmsErrors.withCause(
-                JmsErrors.messageFormat("the body, compressed with " + compression.text() + ", is damaged: " + why),
+                JmsErrors.messageFormat("the body, compressed with " + compression.text() + ", is corrupt: " + why),
                 cause);
     }
 }

@@ -62,7 +62,7 @@ public final class JmsErrors {
     public static TransactionRolledBackException rolledBack(String why) {
         return new TransactionRolledBackException(
                 "the transaction is rolled back: " + why
-                        + ". Its messages are delivered again; what was sent in it must be sent again",
+                        + ". Its messages are redelivered; messages sent in it must be sent again",
                 ErrorCode.TRANSACTION_UNKNOWN.text());
     }
 

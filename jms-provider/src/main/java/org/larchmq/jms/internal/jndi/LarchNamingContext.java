@@ -96,7 +96,7 @@ public final class LarchNamingContext implements Context {
 
     private Map<String, Object> root(String name) throws NamingException {
         if (name.isEmpty()) return bindings;
-        throw new NameNotFoundException("'" + name + "' is no context; only the empty name is");
+        throw new NameNotFoundException("'" + name + "' is not a context; only the empty name is");
     }
 
     @Override

@@ -173,7 +173,7 @@ public final class BrokerDestinations {
     public void checkMayConsume(LarchDestination destination) throws JMSException {
         if (destination.kind().isTemporary() && !ownTemporaries.containsKey(destination.name())) {
             throw JmsErrors.invalidDestination(
-                    destination + " was made by another connection, and only that connection may consume from it");
+                    destination + " was created by another connection, and only that connection may consume from it");
         }
     }
 

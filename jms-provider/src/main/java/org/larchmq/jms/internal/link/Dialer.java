@@ -82,9 +82,10 @@ public final class Dialer {
     private void checkNoTlsFiles() throws JMSException {
         for (Option file : List.of(Option.TRUST, Option.CERTIFICATE, Option.KEY)) {
             if (options.text(file).isEmpty()) continue;
-            String reason = "option '" + file.key() + "' names a file for TLS, but the connection would not be"
-                    + " encrypted. Remedy: write tls:// in place of tcp://, with the broker's network.tlsPort (usually "
-                    + Protocol.DEFAULT_TLS_PORT + "), or leave the option out";
+            String reason = "option '" + file.key()
+                    + "' names a file for TLS, but the connection would not be encrypted. Remedy: write tls://"
+                    + " instead of tcp://, with the broker's network.tlsPort (usually " + Protocol.DEFAULT_TLS_PORT
+                    + "), or leave the option out";
             throw JmsErrors.illegalArgument(reason);
         }
     }

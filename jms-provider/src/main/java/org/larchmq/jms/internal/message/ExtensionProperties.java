@@ -49,8 +49,7 @@ public final class ExtensionProperties {
             case DELIVER_AT, ARTEMIS_DELIVER_AT -> deliverAtMillis(name, value);
             case "AMQ_SCHEDULED_DELAY", "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
             case DEDUPLICATION_ID ->
-                throw JmsErrors.messageFormat(
-                        name + " is not supported yet; let the consumer recognise repeated messages");
+                throw JmsErrors.messageFormat(name + " is not supported yet; let the consumer deduplicate messages");
             case MESSAGE, SESSION ->
                 throw JmsErrors.messageFormat("property " + name + " is reserved and cannot be set");
             default -> {} // also what the provider sets on delivery, because applications copy it
@@ -73,7 +72,7 @@ public final class ExtensionProperties {
         int bytes = Utf8.encode(text).length;
         if (bytes > MAX_BYTES) {
             throw JmsErrors.messageFormat(
-                    name + " has " + bytes + " bytes, and at most " + MAX_BYTES + " are possible; use a shorter one");
+                    name + " has " + bytes + " bytes, and at most " + MAX_BYTES + " are allowed; use a shorter one");
         }
     }
 
@@ -83,7 +82,7 @@ public final class ExtensionProperties {
         for (String key : keys) checkLength(KEYS, key);
         if (keys.length > MAX_KEYS) {
             throw JmsErrors.messageFormat(KEYS + " has " + keys.length + " keys, and at most " + MAX_KEYS
-                    + " are possible; put the others into properties of their own");
+                    + " are allowed; put the others into properties of their own");
         }
     }
 

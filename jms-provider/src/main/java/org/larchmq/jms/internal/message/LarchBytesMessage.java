@@ -272,7 +272,7 @@ public final class LarchBytesMessage extends LarchMessage implements BytesMessag
     @Override
     public void writeObject(Object value) throws JMSException {
         checkBodyWriteable();
-        if (value == null) throw new NullPointerException("writeObject takes no null");
+        if (value == null) throw new NullPointerException("writeObject does not accept null");
         if (value instanceof Boolean v) writeBoolean(v);
         else if (value instanceof Byte v) writeByte(v);
         else if (value instanceof Short v) writeShort(v);

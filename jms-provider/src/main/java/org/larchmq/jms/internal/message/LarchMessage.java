@@ -97,7 +97,7 @@ public class LarchMessage extends MessageHeaders {
         try {
             readBody(encodedBody.body());
         } catch (ProtocolException e) {
-            throw JmsErrors.withCause(JmsErrors.messageFormat("the body is damaged: " + e.getMessage()), e);
+            throw JmsErrors.withCause(JmsErrors.messageFormat("the body is corrupt: " + e.getMessage()), e);
         }
         encodedBody = null;
     }

@@ -118,7 +118,7 @@ abstract class MessageHeaders implements Message {
      */
     static MessageFormatRuntimeException damaged(String part, ProtocolException e) {
         return new MessageFormatRuntimeException(
-                "the " + part + " of a message are damaged: " + e.getMessage(), ClientError.MESSAGE_FORMAT.text(), e);
+                "the " + part + " of a message are corrupt: " + e.getMessage(), ClientError.MESSAGE_FORMAT.text(), e);
     }
 
     private void readHeaders(ByteReader in) {

@@ -90,7 +90,8 @@ final class MessageProperties {
             if (!Character.isJavaIdentifierPart(name.charAt(i))) throw notAnIdentifier(name, i);
         }
         if (RESERVED.contains(name)) {
-            throw new IllegalArgumentException("property name '" + name + "' is a word of the selector language");
+            throw new IllegalArgumentException(
+                    "property name '" + name + "' is a reserved word of the selector language");
         }
     }
 

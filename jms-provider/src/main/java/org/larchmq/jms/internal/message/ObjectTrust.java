@@ -138,7 +138,7 @@ public final class ObjectTrust {
     }
 
     private static String refusal(String refused) {
-        return refused + " is not deserialized. If it is to be trusted, name its package in the option trustedPackages";
+        return refused + " is not deserialized. To trust it, add its package to the option trustedPackages";
     }
 
     /** Checks the classes of one object, and remembers why it has refused one. */

@@ -25,7 +25,7 @@ public record SendOptions(
     public static void checkDeliveryMode(int mode) throws JMSException {
         if (mode != DeliveryMode.PERSISTENT && mode != DeliveryMode.NON_PERSISTENT) {
             throw JmsErrors.illegalArgument(
-                    "there is no delivery mode " + mode + "; use PERSISTENT (2) or NON_PERSISTENT (1)");
+                    "invalid delivery mode " + mode + "; use PERSISTENT (2) or NON_PERSISTENT (1)");
         }
     }
 

@@ -206,7 +206,7 @@ final class SerializedGraph {
             case TC_NULL -> null;
             case TC_REFERENCE -> (Description) handle();
             case TC_CLASSDESC -> newDescription();
-            default -> throw corrupted("code " + code + " in place of a class");
+            default -> throw corrupted("code " + code + " instead of a class");
         };
     }
 

@@ -99,7 +99,7 @@ final class Dial {
         try {
             return resolver.resolve(host);
         } catch (IOException e) {
-            failures.add("the name '" + host + "' is not known");
+            failures.add("the host name '" + host + "' cannot be resolved");
             throw failed(ClientError.CONNECT, e);
         }
     }

@@ -80,20 +80,20 @@ final class Encryption {
             return "the broker's certificate is not valid yet (" + rootOf(e)
                     + "). Remedy: check the clocks of both machines";
         if (has(e, CertPathBuilderException.class) || has(e, CertPathValidatorException.class)) {
-            return "the broker's certificate is not trusted. Remedy: name a file that has it, or the authority's that has"
-                    + " signed it, with the option trust";
+            return "the broker's certificate is not trusted. Remedy: set the option trust to a file that"
+                    + " contains it or its CA certificate";
         }
         if (has(e, CertificateException.class)) { // neither time nor trust, so that it is the name
             return "the broker's certificate is not valid for '" + host + "' (" + said
-                    + "). Remedy: connect by a name that" + " the certificate has";
+                    + "). Remedy: connect with a host name that the certificate lists";
         }
         if (said.startsWith("Unsupported or unrecognized SSL message")) {
-            return "this port speaks no TLS. Remedy: connect to the broker's port for TLS, network.tlsPort,"
-                    + " usually " + Protocol.DEFAULT_TLS_PORT + ", or with tcp://";
+            return "this port does not use TLS. Remedy: connect to the broker's TLS port, network.tlsPort, usually "
+                    + Protocol.DEFAULT_TLS_PORT + ", or with tcp://";
         }
         if (said.contains("certificate_required") || said.contains("bad_certificate")) {
-            return "the broker wants a certificate of the client that it trusts (" + said
-                    + "). Remedy: name its files with" + " the options certificate and key";
+            return "the broker requires a trusted client certificate (" + said
+                    + "). Remedy: set the options certificate and key";
         }
         if (REFUSED_CERTIFICATE.matcher(said).find()) {
             return "the broker does not accept the client's certificate (" + said
@@ -105,8 +105,8 @@ final class Encryption {
                     + " jdk.tls.client.protocols and jdk.tls.disabledAlgorithms";
         }
         if (has(e, EOFException.class)) {
-            return "the broker has ended the handshake. Remedy: look for the reason in its log, and check that this"
-                    + " port is its network.tlsPort";
+            return "the broker aborted the handshake. Remedy: look for the reason in its log, and check that"
+                    + " this port is its network.tlsPort";
         }
         return "the TLS handshake has failed (" + said
                 + "). Remedy: look for the reason in the broker's log, or run with -Djavax.net.debug=ssl:handshake";

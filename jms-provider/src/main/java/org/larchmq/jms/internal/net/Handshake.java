@@ -67,7 +67,7 @@ final class Handshake {
         if (welcome.version() < Protocol.LOWEST_VERSION || welcome.version() > Protocol.VERSION) {
             throw JmsErrors.refused(
                     ErrorCode.VERSION,
-                    "the broker chose protocol version " + welcome.version() + ", this client knows "
+                    "the broker chose protocol version " + welcome.version() + ", this client supports "
                             + Protocol.LOWEST_VERSION + " to " + Protocol.VERSION);
         }
         if (welcome.maxMessageBytes() < 1 || welcome.maxMessageBytes() > 1 << 30) {
@@ -148,7 +148,7 @@ final class Handshake {
 
     private static void checkText(String what, String text) throws JMSException {
         if (Names.isText(text)) return;
-        throw JmsErrors.illegalArgument("the " + what + " has half of a character (an unpaired surrogate)");
+        throw JmsErrors.illegalArgument("the " + what + " has an unpaired surrogate");
     }
 
     /** @throws NotABroker when the answer does not begin as a broker's does */

@@ -109,7 +109,7 @@ final class Heartbeat {
             boolean isWatched = intervals.silenceMillis > 0;
             if (isWatched && silentMillis >= (long) GIVE_UP_AFTER * intervals.silenceMillis) {
                 transport.fail(new SocketTimeoutException(
-                        "the broker has been silent for " + silentMillis + " ms, three times the heartbeat"));
+                        "the broker has been silent for " + silentMillis + " ms, three heartbeat intervals"));
             } else if (isWatched && silentMillis >= intervals.silenceMillis || quiet) {
                 ping.run();
             }

@@ -58,7 +58,7 @@ final class LeaderWatch {
         if (silentLooks == GIVE_UP_AFTER) {
             long millis = (long) GIVE_UP_AFTER * lookMillis;
             onFailure.accept(new SocketTimeoutException(
-                    "the broker has answered nothing for " + millis + " ms; another one of its cluster may lead now"));
+                    "the broker has not responded for " + millis + " ms; the cluster may have a new leader"));
         }
     }
 }

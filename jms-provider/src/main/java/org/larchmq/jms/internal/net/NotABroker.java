@@ -30,13 +30,13 @@ final class NotABroker extends IOException {
         if (upper.startsWith("HTTP/") || upper.contains("<HTML") || upper.contains("<!DOCTYPE HTML")) {
             return "an HTTP response, as web servers do (" + firstLine(text) + ")";
         }
-        if (isTls(start)) return "TLS; write tls:// in place of tcp://";
+        if (isTls(start)) return "TLS; write tls:// instead of tcp://";
         if (text.startsWith("SSH-")) return "an SSH banner (" + firstLine(text) + ")";
         if (text.startsWith("AMQP")) return "AMQP, as RabbitMQ and others do";
         if (text.contains("ActiveMQ")) return "OpenWire, as ActiveMQ does";
         if (text.startsWith("-ERR") || text.startsWith("+OK")) return "a line of text (" + firstLine(text) + ")";
         if (text.startsWith("220 ") || text.startsWith("220-")) return "the greeting of a mail or FTP server";
-        return isPrintable(text) ? "a line of text (" + firstLine(text) + ")" : "bytes that are no frame of LarchMQ";
+        return isPrintable(text) ? "a line of text (" + firstLine(text) + ")" : "bytes that are not a LarchMQ frame";
     }
 
     private static boolean isTls(byte[] start) {

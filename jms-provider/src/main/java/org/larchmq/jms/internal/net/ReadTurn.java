@@ -204,7 +204,7 @@ public final class ReadTurn {
         }
         if (isOverdue(turn)) {
             onFailure.accept(
-                    new SocketTimeoutException("the broker has not answered in time, and then not even a PING"));
+                    new SocketTimeoutException("the broker did not respond in time, and did not answer a PING"));
         }
     }
 

@@ -13,7 +13,7 @@ public final class Redirected extends JMSException {
 
     Redirected(String peer, RedirectFrame to) {
         super(
-                "the broker at " + peer + " does not lead its cluster; the one at " + to.leader() + " does",
+                "the broker at " + peer + " is not the leader; the leader is at " + to.leader(),
                 ClientError.CONNECTION_LOST.text());
         leader = to.leader();
     }

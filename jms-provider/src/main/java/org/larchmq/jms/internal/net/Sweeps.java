@@ -80,7 +80,7 @@ final class Sweeps {
                 task.run();
             } catch (RuntimeException | Error e) { // the other connections keep their checks
                 stop();
-                LOG.error("LMQ624 A check of a connection has failed and is not repeated.", e);
+                LOG.error("LMQ624 A periodic connection check has failed and is not repeated.", e);
             }
         }
 

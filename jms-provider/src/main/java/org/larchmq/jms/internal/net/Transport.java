@@ -254,8 +254,9 @@ public final class Transport {
     private JMSException refused(String what, Frames.Reply reply) {
         return JmsErrors.refused(
                 reply.code(),
-                "the broker at " + peer + " has refused " + what + ". The connection is ended, so that the broker"
-                        + " delivers again what is not acknowledged: " + reply.text());
+                "the broker at " + peer + " has refused " + what
+                        + ". The connection is closed, so that the broker redelivers unacknowledged messages: "
+                        + reply.text());
     }
 
     /** A request under way. */
@@ -314,7 +315,7 @@ public final class Transport {
     private void readFailed(Exception e) {
         if (e instanceof Inbound.FatalFrame fatal) {
             end(JmsErrors.refused(
-                    fatal.code(), "the broker at " + peer + " ended the connection: " + fatal.getMessage()));
+                    fatal.code(), "the broker at " + peer + " closed the connection: " + fatal.getMessage()));
         } else if (e instanceof Redirected moved) {
             end(moved);
         } else {

@@ -58,7 +58,7 @@ public final class ClientOptions {
             Object before = all.putIfAbsent(option, value);
             if (before != null && !before.equals(value)) {
                 throw new IllegalArgumentException(
-                        "option '" + option.key() + "' has two values; options count for all brokers");
+                        "option '" + option.key() + "' has two values; options apply to all brokers");
             }
         });
         return new ClientOptions(all, sslSocketFactory);

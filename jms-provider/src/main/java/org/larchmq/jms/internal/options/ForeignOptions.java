@@ -13,7 +13,7 @@ final class ForeignOptions {
                     + " and certificate=FILE and key=FILE for the client's own; names are always verified, and both ends choose"
                     + " the best protocol that they have";
     private static final String NOTHING = "there is no such setting, and none is needed; leave it out";
-    private static final String HEARTBEAT = "write heartbeat=30s for the silence after which the broker is asked";
+    private static final String HEARTBEAT = "write heartbeat=30s to set the heartbeat interval";
 
     /** The answers by option name, or by the beginning of a name and a star. The first one that fits counts. */
     private static final Map<String, String> ANSWERS = new LinkedHashMap<>();
@@ -38,8 +38,7 @@ final class ForeignOptions {
                 "jms.prefetchPolicy.*",
                 "write prefetch=1000, which is valid for every consumer of the connection; for queues and topics that"
                         + " need different numbers, use two connections");
-        ANSWERS.put(
-                "jms.redeliveryPolicy.*", "the broker decides: redelivery.maxDeliveries and redelivery.delays there");
+        ANSWERS.put("jms.redeliveryPolicy.*", "set redelivery.maxDeliveries and redelivery.delays on the broker");
         for (String async : new String[] {
             "jms.useAsyncSend",
             "jms.alwaysSyncSend",
@@ -62,8 +61,8 @@ final class ForeignOptions {
         ANSWERS.put("amqp.idleTimeout", HEARTBEAT);
         ANSWERS.put("callTimeout", "write requestTimeout=30s and sendTimeout=1min");
         ANSWERS.put("soTimeout", "write requestTimeout=30s and sendTimeout=1min");
-        ANSWERS.put("producerWindowSize", "the broker decides: network.sendWindow there");
-        ANSWERS.put("confirmationWindowSize", "the broker decides: network.sendWindow there");
+        ANSWERS.put("producerWindowSize", "set network.sendWindow on the broker");
+        ANSWERS.put("confirmationWindowSize", "set network.sendWindow on the broker");
         ANSWERS.put("jms.compressMessages", "write compression=lz4");
         ANSWERS.put("compressLargeMessage", "write compression=lz4");
         for (String nothing : new String[] {

@@ -144,7 +144,7 @@ public record LarchUri(List<Address> brokers, boolean failover, ClientOptions op
         int colon = text.indexOf(':', Math.max(bracket, 0));
         if (bracket < 0 && colon >= 0 && text.indexOf(':', colon + 1) >= 0) {
             throw new IllegalArgumentException(
-                    "an IPv6 address stands in brackets, as in " + SCHEME + "[::1]:" + Protocol.DEFAULT_PORT);
+                    "an IPv6 address must be in brackets, as in " + SCHEME + "[::1]:" + Protocol.DEFAULT_PORT);
         }
         String host = checkHost(colon < 0 ? text : text.substring(0, colon), from);
         int port = colon < 0 ? usualPort : port(text.substring(colon + 1), from + colon + 1);

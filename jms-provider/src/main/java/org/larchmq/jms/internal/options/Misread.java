@@ -41,11 +41,11 @@ final class Misread {
         String scheme = matcher.group(1).toLowerCase(Locale.ROOT);
         String instead = LarchUri.SCHEME + uri.substring(matcher.end(1) + "://".length());
         if (TLS_SCHEME.matcher(scheme).matches()) {
-            return must + ", not with " + scheme + ": LarchMQ has a protocol of its own; for TLS write "
+            return must + ", not with " + scheme + ": LarchMQ has its own protocol; for TLS write "
                     + LarchUri.TLS_SCHEME + instead.substring(LarchUri.SCHEME.length())
                     + " with the port of a LarchMQ broker for TLS, usually " + Protocol.DEFAULT_TLS_PORT;
         }
-        return must + ", not with " + scheme + ": LarchMQ has a protocol of its own; write " + instead
+        return must + ", not with " + scheme + ": LarchMQ has its own protocol; write " + instead
                 + " with the port of a LarchMQ broker, usually " + Protocol.DEFAULT_PORT;
     }
 
@@ -75,6 +75,6 @@ final class Misread {
                 .map(broker -> hasScheme(broker) ? broker : LarchUri.SCHEME + broker)
                 .collect(Collectors.joining(","));
         return "several brokers are listed as " + LarchUri.FAILOVER + "(" + brokers + ")" + options
-                + ", for connections that are restored with whichever of them answers";
+                + ", which fails over between them";
     }
 }

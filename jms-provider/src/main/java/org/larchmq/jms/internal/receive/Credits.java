@@ -112,7 +112,7 @@ public final class Credits {
         }
         on.outbound().flush();
         for (Transport.PendingRequest request : requests) {
-            request.awaitConfirmation("to take credit back", timeoutMillis);
+            request.awaitConfirmation("to revoke credit", timeoutMillis);
         }
     }
 

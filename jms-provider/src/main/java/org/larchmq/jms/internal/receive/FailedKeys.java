@@ -75,7 +75,7 @@ final class FailedKeys {
     void encode(int consumerId, long lastSeen, Transport to, ByteWriter out) {
         if (unsent.isEmpty()) return;
         Return last = returns.getLast();
-        int requestId = to.expectConfirmation("to take messages back", () -> last.lastSent = lastArrived);
+        int requestId = to.expectConfirmation("to requeue messages", () -> last.lastSent = lastArrived);
         AckGroups groups = AckGroups.begin(out, FrameType.RETURN, requestId, AckFrame.SEEN | AckFrame.WITH_FOLLOWERS);
         groups.add(consumerId, lastSeen, unsent);
         groups.end();

@@ -74,9 +74,8 @@ final class Gate {
     /** @throws JMSException when the work that the application does belongs to no transaction any more */
     void checkNotAbandoned() throws JMSException {
         if (!abandoned) return;
-        throw JmsErrors.rolledBack(
-                "its transaction manager has rolled it back, for example because of its time-out, while"
-                        + " the application worked for it; end the transaction and begin another");
+        throw JmsErrors.rolledBack("its transaction manager has rolled it back, for example after a timeout, while the"
+                + " application was still using it; end the transaction and begin another");
     }
 
     void setAbandoned(boolean isSo) {

@@ -39,7 +39,7 @@ final class MessageCheck {
         LOG.warn(
                 "LMQ613 A message of {} is {} (attempt {}): {}",
                 consumer.destination(),
-                consumer.isTracked() ? "given back" : "dropped",
+                consumer.isTracked() ? "requeued" : "dropped",
                 message.deliveryCount(),
                 damage);
         consumption.refused(consumer, message);

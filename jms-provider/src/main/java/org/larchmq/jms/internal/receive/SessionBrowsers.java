@@ -42,7 +42,7 @@ public final class SessionBrowsers {
             new Ending()
                     .step(() -> ended.giveUp(
                             JmsErrors.illegalState(
-                                    "this enumeration was ended because its session has begun " + MAX_OPEN
+                                    "this enumeration was closed because its session has opened " + MAX_OPEN
                                             + " others since; read enumerations to their end, or close their browser"),
                             closeTime()))
                     .quietly(e -> LOG.debug("A browser was not closed cleanly", e));

@@ -256,7 +256,7 @@ public final class SessionInbox implements UnitOfWork {
         try {
             acknowledger.flush();
         } catch (JMSException e) {
-            LOG.debug("The broker has taken a unit of work, and then its connection was lost", e);
+            LOG.debug("The broker has accepted a unit of work, and then its connection was lost", e);
         }
     }
 

@@ -279,7 +279,7 @@ public final class CompletionQueue implements PendingSend.Sink {
         try {
             mine.run();
         } catch (RuntimeException e) { // the listeners must be called all the same
-            LOG.warn("LMQ619 Messages that had to be sent again could not be sent", e);
+            LOG.warn("LMQ619 Resending unconfirmed messages failed", e);
         }
     }
 

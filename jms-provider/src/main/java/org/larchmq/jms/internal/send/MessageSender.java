@@ -194,8 +194,8 @@ public final class MessageSender {
     private static JMSException tooLargeTogether(int maxBytes) {
         return JmsErrors.exhausted(
                 ClientError.MESSAGE_TOO_LARGE,
-                "a half message has at most " + Protocol.LARGE_MESSAGE_BYTES
-                        + " bytes, and all that are decided together " + maxBytes
+                "a transactional message can have at most " + Protocol.LARGE_MESSAGE_BYTES
+                        + " bytes, and all messages of one transactional send " + maxBytes
                         + "; keep large contents elsewhere and refer to them");
     }
 

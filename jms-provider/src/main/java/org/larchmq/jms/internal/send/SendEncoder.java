@@ -111,7 +111,7 @@ final class SendEncoder {
         if (scratch.size() <= maxMessageBytes) return;
         throw JmsErrors.exhausted(
                 ClientError.MESSAGE_TOO_LARGE,
-                "the message has " + scratch.size() + " bytes, the broker takes at most " + maxMessageBytes
+                "the message has " + scratch.size() + " bytes, the broker accepts at most " + maxMessageBytes
                         + " (limits.maxMessage)");
     }
 
@@ -121,6 +121,6 @@ final class SendEncoder {
         throw JmsErrors.exhausted(
                 ClientError.MESSAGE_TOO_LARGE,
                 "the message's headers and properties have " + headBytes + " bytes, and at most "
-                        + Protocol.LARGE_MESSAGE_BYTES + " are possible; put more into its body");
+                        + Protocol.LARGE_MESSAGE_BYTES + " are allowed; put more into its body");
     }
 }

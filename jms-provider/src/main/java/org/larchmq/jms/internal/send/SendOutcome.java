@@ -46,9 +46,10 @@ record SendOutcome(BrokerDestinations destinations, int timeoutMillis) {
     static JMSException atAnotherStore(LarchDestination destination, Transport to) {
         return JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
-                "a message to " + destination + " may or may not be stored: the connection was lost before the broker"
-                        + " had confirmed the message, and was restored with " + to.peer()
+                "a message to " + destination
+                        + " may or may not be stored: the connection was lost before the broker had confirmed the"
+                        + " message, and was restored with " + to.peer()
                         + ", which has another store and cannot know. The message was not sent there; send it again if"
-                        + " it may exist twice");
+                        + " it may be duplicated");
     }
 }

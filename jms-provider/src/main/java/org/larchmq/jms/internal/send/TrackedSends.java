@@ -171,7 +171,7 @@ final class TrackedSends {
                 case UNANSWERED ->
                     throw JmsErrors.failed(
                             ClientError.TIMEOUT,
-                            "the broker has not answered earlier messages to destinations that were made again, within "
+                            "the broker has not confirmed earlier messages to destinations that were recreated, within "
                                     + outcome.timeoutMillis() + " ms (sendTimeout); this message is not sent");
                 case NONE -> renewalsSeen = renewals;
             }

@@ -41,7 +41,7 @@ final class ClientId {
     }
 
     void set(String id, Link link, int timeoutMillis) throws JMSException {
-        if (value != null) throw JmsErrors.illegalState("the connection has the client id '" + value + "' already");
+        if (value != null) throw JmsErrors.illegalState("the connection already has the client id '" + value + "'");
         if (used) throw JmsErrors.illegalState("the client id must be set before the connection is used");
         if (id == null || id.isEmpty()) {
             throw JmsErrors.refused(ErrorCode.INVALID_CLIENT_ID, "the client id is null or empty");

@@ -115,7 +115,7 @@ final class ConnectionCore {
     void consumerEnded(ConsumerInbox consumer, ErrorCode code, String text) {
         deliveries.remove(consumer);
         JMSException why =
-                JmsErrors.refused(code, "the broker has ended a consumer of " + consumer.destination() + ": " + text);
+                JmsErrors.refused(code, "the broker has closed a consumer of " + consumer.destination() + ": " + text);
         consumer.session().fail(consumer, why);
         if (consumer.listener() != null) tellExceptionListener(why);
     }

@@ -81,7 +81,7 @@ final class ConnectionLife {
         Transport made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
         if (!compression.isTaken(made.welcome().compressions())) {
             LOG.warn(
-                    "LMQ605 The broker at {} does not take messages compressed with {}; they are sent uncompressed",
+                    "LMQ605 The broker at {} does not accept messages compressed with {}; they are sent uncompressed",
                     made.peer(),
                     compression.algorithm().text());
         }
@@ -141,8 +141,8 @@ final class ConnectionLife {
             giveUp(why);
             return;
         }
-        if (why instanceof Redirected) LOG.info("{}; the connection moves there", why.getMessage());
-        else LOG.warn("LMQ602 {}; it is being restored", why.getMessage());
+        if (why instanceof Redirected) LOG.info("{}; redirecting the connection", why.getMessage());
+        else LOG.warn("LMQ602 {}; reconnecting", why.getMessage());
         for (SessionCore session : sessions) session.detach();
         reconnector.start(link, this::giveUp);
     }
@@ -159,7 +159,7 @@ final class ConnectionLife {
         } finally {
             lifecycle.unlock();
         }
-        LOG.info("The connection is restored, with the broker at {}", to.peer());
+        LOG.info("Reconnected to the broker at {}", to.peer());
     }
 
     /** Ends the connection for good. */

@@ -37,11 +37,11 @@ final class ExceptionReports {
         try {
             ExceptionListener told = listener;
             if (told == null) {
-                LOG.warn("LMQ606 The connection has no ExceptionListener to tell: {}", why.getMessage());
+                LOG.warn("LMQ606 The connection has no ExceptionListener to notify: {}", why.getMessage());
                 return;
             }
             if (waiting.size() >= MAX_WAITING) {
-                LOG.warn("LMQ607 The ExceptionListener is too slow and is not told: {}", why.getMessage());
+                LOG.warn("LMQ607 The ExceptionListener is too slow and was not notified: {}", why.getMessage());
                 return;
             }
             waiting.add(() -> call(told, why));
@@ -88,7 +88,7 @@ final class ExceptionReports {
         try {
             listener.onException(why);
         } catch (Throwable e) { // anything that an application throws
-            failures.warn("LMQ608 The ExceptionListener failed when it was told: " + why.getMessage(), e);
+            failures.warn("LMQ608 The ExceptionListener failed while handling: " + why.getMessage(), e);
         }
         Thread.interrupted(); // it was meant for this call, and would fail the next ones
     }

@@ -76,7 +76,7 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
     private LarchSession session(int sessionMode, Domain of) throws JMSException {
         core.checkOpen();
         AckMode mode = AckMode.of(sessionMode, core.options());
-        if (mode == null) throw JmsErrors.illegalArgument("there is no session mode " + sessionMode);
+        if (mode == null) throw JmsErrors.illegalArgument("invalid session mode " + sessionMode);
         return new LarchSession(life.openSession(mode, false), of, this);
     }
 

@@ -151,10 +151,10 @@ final class LarchConnectionConsumer implements LendingConsumer {
             session.parts().redelivery().returnAll();
             closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
-            LOG.debug("The thread of a connection consumer was interrupted and goes on", interrupted);
+            LOG.debug("The thread of a connection consumer was interrupted and continues", interrupted);
         } catch (Throwable again) {
             if (session.isClosed()) return;
-            LOG.warn("LMQ615 A connection consumer could not give messages back; its connection is ended", again);
+            LOG.warn("LMQ615 A connection consumer could not requeue messages; its connection is closed", again);
             session.transport().fail(JmsErrors.asException(again)); // the broker then takes them back
         }
     }

@@ -179,8 +179,8 @@ public final class LarchConsumer implements QueueReceiver, TopicSubscriber, Cont
     public void setMessageListener(MessageListener listener) throws JMSException {
         checkOpen();
         if (listener instanceof EndpointListener) {
-            throw JmsErrors.illegalArgument("an EndpointListener is set on a session, to which a connection consumer"
-                    + " lends messages, and not on a consumer");
+            throw JmsErrors.illegalArgument(
+                    "an EndpointListener must be set on a server session of a connection consumer, not on a consumer");
         }
         session.parts().consumers().setListener(consumer, listener);
         if (listener == null) return;

@@ -108,7 +108,7 @@ final class ListenerDispatcher {
 
     /** Ends the transport, which gives every message back: it is not known which one was in whose hands. */
     private void failed(Throwable e) {
-        LOG.warn("LMQ612 Handing messages over in {} failed; the connection to the broker is ended", name, e);
+        LOG.warn("LMQ612 Message delivery in {} failed; the connection to the broker is closed", name, e);
         session.transport().fail(JmsErrors.asException(e));
     }
 
@@ -150,7 +150,8 @@ final class ListenerDispatcher {
             return true;
         } catch (Throwable e) { // anything that a server throws
             failures.warn(
-                    "LMQ610 A server's endpoint takes no messages of " + consumer.destination() + " now; they go back",
+                    "LMQ610 The application server's endpoint is not accepting messages of " + consumer.destination()
+                            + "; they are requeued",
                     e);
             session.parts().redelivery().returnUnseen(consumer);
             feed.pause(pauses.nextNanos());
@@ -159,7 +160,7 @@ final class ListenerDispatcher {
     }
 
     private void passOver(ConsumerInbox consumer, JMSException refusal) throws JMSException {
-        LOG.warn("LMQ611 A message of {} is not handed over: {}", consumer.destination(), refusal.getMessage());
+        LOG.warn("LMQ611 A message of {} is not delivered: {}", consumer.destination(), refusal.getMessage());
         session.parts().inbox().acknowledger().flush(); // gives the message back
         session.connection().tellExceptionListener(refusal);
         session.parts().redelivery().returnFollowers();

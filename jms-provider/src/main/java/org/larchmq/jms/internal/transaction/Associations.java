@@ -103,7 +103,7 @@ public final class Associations {
             if (!other.joins()) return null; // the broker has rolled the branch back, or never begun it
             // the broker may never have heard of this work, and would commit the branch without it
             return Frames.Reply.failed(
-                    0, ErrorCode.XA_ROLLED_BACK, "a connection that worked for the branch was lost: " + e.getMessage());
+                    0, ErrorCode.XA_ROLLED_BACK, "a connection associated with the branch was lost: " + e.getMessage());
         }
     }
 }

@@ -72,8 +72,9 @@ public final class BatchSender {
     private static JMSException lostTooOften(TransactionRolledBackException last) {
         return JmsErrors.failed(
                 ClientError.CONNECTION_LOST,
-                "the batch is not sent: in " + MOST_ATTEMPTS + " attempts, the broker did not get all of it; send it"
-                        + " again. The last attempt ended so: " + last.getMessage(),
+                "the batch is not sent: in " + MOST_ATTEMPTS
+                        + " attempts, the broker did not get all of it; send it again. The last attempt failed with: "
+                        + last.getMessage(),
                 last);
     }
 

@@ -40,7 +40,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
     @Override
     public Xid[] recover(int flags) throws XAException {
         if ((flags & ~(TMSTARTRSCAN | TMENDRSCAN)) != 0) {
-            throw XaErrors.of(XAException.XAER_INVAL, "recover() does not take the flags " + flags);
+            throw XaErrors.of(XAException.XAER_INVAL, "recover() does not accept the flags " + flags);
         }
         if ((flags & TMSTARTRSCAN) == 0) return new Xid[0];
         List<Xid> found = BranchRequests.scan(request -> ask(request, true));
@@ -135,7 +135,8 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
 
     private static XAException noWork() {
         return XaErrors.of(
-                XAException.XAER_PROTO, "this resource only recovers branches; use that of a session to work for one");
+                XAException.XAER_PROTO,
+                "this resource only recovers branches; use a session's XAResource to start one");
     }
 
     @Override

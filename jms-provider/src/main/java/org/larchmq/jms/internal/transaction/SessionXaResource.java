@@ -63,14 +63,14 @@ public final class SessionXaResource implements XAResource, StoreUser {
             BranchId branch = BranchRequests.idOf(xid);
             if (current != null) {
                 throw XaErrors.of(
-                        XAException.XAER_PROTO, "the session works for branch " + current.branch() + " already");
+                        XAException.XAER_PROTO, "the session is already associated with branch " + current.branch());
             }
             if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
             if (flags == TMRESUME) attempt(unanswered::settle); // or it would take what is received next for its own
             Association next = switch (flags) {
                 case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
                 case TMRESUME -> suspended.remove(branch);
-                default -> throw XaErrors.of(XAException.XAER_INVAL, "start() does not take the flags " + flags);
+                default -> throw XaErrors.of(XAException.XAER_INVAL, "start() does not accept the flags " + flags);
             };
             if (next == null) throw unknown(branch);
             attempt(() -> session.exclusively(() -> {
@@ -184,7 +184,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         // the broker forgets a branch that is rolled back through another session
         if (refusal != null && refusal.code() == ErrorCode.XA_UNKNOWN) throw XaErrors.rolledBack(refusal);
         refuse(refusal);
-        if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "the time of branch " + ending.branch() + " is over");
+        if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "branch " + ending.branch() + " has timed out");
     }
 
     private boolean isCurrent(BranchId branch) {
@@ -193,14 +193,14 @@ public final class SessionXaResource implements XAResource, StoreUser {
 
     private void checkEnd(BranchId branch, boolean isCurrent, int flags) throws XAException {
         if (flags != TMSUCCESS && flags != TMFAIL && flags != TMSUSPEND) {
-            throw XaErrors.of(XAException.XAER_INVAL, "end() does not take the flags " + flags);
+            throw XaErrors.of(XAException.XAER_INVAL, "end() does not accept the flags " + flags);
         }
         if (!isCurrent && !suspended.containsKey(branch)) {
             if (!branches.contains(branch)) throw unknown(branch);
-            throw XaErrors.of(XAException.XAER_PROTO, "the session does not work for branch " + branch);
+            throw XaErrors.of(XAException.XAER_PROTO, "the session is not associated with branch " + branch);
         }
         if (!isCurrent && flags == TMSUSPEND) {
-            throw XaErrors.of(XAException.XAER_PROTO, "branch " + branch + " is suspended already");
+            throw XaErrors.of(XAException.XAER_PROTO, "branch " + branch + " is already suspended");
         }
     }
 
@@ -356,7 +356,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
         lock.lock();
         try {
             if (isCurrent(branch) || suspended.containsKey(branch)) {
-                throw XaErrors.of(XAException.XAER_PROTO, "the work for branch " + branch + " has not ended");
+                throw XaErrors.of(XAException.XAER_PROTO, "branch " + branch + " is still active");
             }
         } finally {
             lock.unlock();
@@ -367,7 +367,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
     @Override
     public Xid[] recover(int flags) throws XAException {
         if ((flags & ~(TMSTARTRSCAN | TMENDRSCAN)) != 0) {
-            throw XaErrors.of(XAException.XAER_INVAL, "recover() does not take the flags " + flags);
+            throw XaErrors.of(XAException.XAER_INVAL, "recover() does not accept the flags " + flags);
         }
         if ((flags & TMSTARTRSCAN) == 0) return new Xid[0];
         return store.scan().toArray(Xid[]::new);
@@ -416,7 +416,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
     }
 
     private static XAException unknown(BranchId branch) {
-        return XaErrors.of(XAException.XAER_NOTA, "the session has not worked for branch " + branch);
+        return XaErrors.of(XAException.XAER_NOTA, "the session was never associated with branch " + branch);
     }
 
     @Override

@@ -215,7 +215,7 @@ public final class Transaction implements TransactedSends {
         if (reply.value() == Frames.TransactionOutcome.NOT_COMMITTED) {
             throw JmsErrors.rolledBack("the connection was lost in commit(), and the broker has not committed it");
         }
-        throw unknown(JmsErrors.refused(ErrorCode.OUTCOME_FORGOTTEN, "the broker does not remember the transaction"));
+        throw unknown(JmsErrors.refused(ErrorCode.OUTCOME_FORGOTTEN, "the broker has no record of the transaction"));
     }
 
     /** @param asked the broker that was asked to commit, whose store alone knows the outcome */
@@ -224,8 +224,7 @@ public final class Transaction implements TransactedSends {
             throw JmsErrors.failed(
                     ClientError.OUTCOME_UNKNOWN,
                     "the connection was restored with " + on.peer()
-                            + ", which has another store and cannot know the outcome; ask the broker that was there"
-                            + " before");
+                            + ", which has another store and cannot know the outcome; check on the previous broker");
         }
         return on.callOrThrow(options.requestTimeoutMillis(), (requestId, out) -> {
             producer.encodeDeclaration(out);

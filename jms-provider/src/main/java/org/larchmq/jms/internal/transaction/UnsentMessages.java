@@ -140,6 +140,6 @@ final class UnsentMessages {
     void checkCompression(byte[] message, int offset, Transport on) throws JMSException {
         if (compression.isTaken(on.welcome().compressions())) return;
         if (!MessageLayout.isCompressed(ByteBuffer.wrap(message), offset)) return;
-        throw JmsErrors.rolledBack("the broker at " + on.peer() + " does not take compressed messages");
+        throw JmsErrors.rolledBack("the broker at " + on.peer() + " does not accept compressed messages");
     }
 }

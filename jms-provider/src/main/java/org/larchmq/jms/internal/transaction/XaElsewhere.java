@@ -91,7 +91,7 @@ final class XaElsewhere {
         }
         throw XaErrors.of(
                 XAException.XAER_RMFAIL,
-                "the broker that the branch belongs to cannot be asked: " + why.getMessage(),
+                "the broker that the branch belongs to is unreachable: " + why.getMessage(),
                 why);
     }
 
@@ -121,8 +121,8 @@ final class XaElsewhere {
         JMSException unreachable = failures.values().iterator().next();
         throw XaErrors.of(
                 XAException.XAER_RMFAIL,
-                "the broker does not know the branch, and another broker of the URI, which may know it, cannot be asked: "
-                        + unreachable.getMessage(),
+                "the broker does not know the branch, and another broker of the URI, which may know it, is"
+                        + " unreachable: " + unreachable.getMessage(),
                 unreachable);
     }
 
@@ -151,6 +151,6 @@ final class XaElsewhere {
     }
 
     private static void warn(LarchUri.Address broker, Exception e) {
-        LOG.warn("LMQ621 The broker at {} cannot be asked which branches it has prepared: {}", broker, e.getMessage());
+        LOG.warn("LMQ621 The broker at {} cannot be queried for its prepared XA branches: {}", broker, e.getMessage());
     }
 }

@@ -182,7 +182,7 @@ class CompressedBodyTest {
     private static void assertDamaged(byte[] message) {
         assertThatThrownBy(() -> decompress(message))
                 .isInstanceOf(MessageFormatException.class)
-                .hasMessageContaining("damaged")
+                .hasMessageContaining("corrupt")
                 .extracting(e -> ((JMSException) e).getErrorCode())
                 .isEqualTo("LARCH-110-MESSAGE_FORMAT");
     }

@@ -186,6 +186,6 @@ class DialTest {
         Dial dial = dial(host -> {
             throw new java.net.UnknownHostException(host);
         });
-        assertThatThrownBy(dial::connect).hasMessageContaining("the name 'broker' is not known");
+        assertThatThrownBy(dial::connect).hasMessageContaining("the host name 'broker' cannot be resolved");
     }
 }

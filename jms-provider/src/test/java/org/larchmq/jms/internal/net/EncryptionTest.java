@@ -41,7 +41,7 @@ class EncryptionTest {
 
     @Test
     void everyOtherFailureHasARemedyToo() {
-        assertThat(explained(new SSLException("closed", new EOFException()))).contains("has ended", "Remedy: ");
+        assertThat(explained(new SSLException("closed", new EOFException()))).contains("aborted", "Remedy: ");
         assertThat(explained(new SSLException("odd"))).contains("odd", "Remedy: ");
     }
 

@@ -180,7 +180,7 @@ class ReadTurnTest {
         takeTheTurn();
         turn.readUntil(() -> false, System.nanoTime() + SOON);
         assertThat(pinged.getCount()).isZero();
-        assertThat(failed.get()).hasMessageContaining("not even a PING");
+        assertThat(failed.get()).hasMessageContaining("not answer a PING");
     }
 
     /** Makes the connection's own thread, which reads, look round and leave the turn to us. */

@@ -70,7 +70,7 @@ class ClusterTest {
     void brokersThatNameEachOtherAreNotFollowedForEver() throws Exception {
         a.follows(b);
         b.follows(a);
-        assertThatThrownBy(() -> connect(a.plainUri(""))).hasMessageContaining("does not lead its cluster");
+        assertThatThrownBy(() -> connect(a.plainUri(""))).hasMessageContaining("is not the leader");
         assertThat(a.count(FrameType.HELLO) + b.count(FrameType.HELLO)).isEqualTo(4);
     }
 

@@ -315,7 +315,7 @@ class ConnectionTest {
         assertThatThrownBy(() -> session.createTopic("\udc00")).isInstanceOf(InvalidDestinationException.class);
         assertThatThrownBy(() -> session.createDurableConsumer(session.createTopic("t"), "\ud83d"))
                 .isInstanceOf(JMSException.class)
-                .hasMessageContaining("half of a character");
+                .hasMessageContaining("an unpaired surrogate");
         assertThat(session.createQueue("pair \ud83d\ude00").getQueueName()).isEqualTo("pair \ud83d\ude00");
     }
 
