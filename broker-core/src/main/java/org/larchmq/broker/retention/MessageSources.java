@@ -2,6 +2,7 @@ package org.larchmq.broker.retention;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.state.Destination;
@@ -18,7 +19,7 @@ public final class MessageSources {
 
     /** @throws ProtocolException if the destination, the subscription or the retention does not exist */
     public static Subscription resolve(ShardState state, MessageSource source) {
-        Destination destination = state.find(source.isTopic(), source.name());
+        Destination destination = destinationOf(state, source);
         if (destination == null) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
@@ -26,6 +27,17 @@ public final class MessageSources {
         }
         if (source.retained()) return retentionOf(destination).subscription();
         return source.isTopic() ? durableSubscription(destination, source) : destination.onlySubscription();
+    }
+
+    /** A wildcard pattern takes precedence over a literal topic of the same name, if it has the source. */
+    private static @Nullable Destination destinationOf(ShardState state, MessageSource source) {
+        Destination literal = state.find(source.isTopic(), source.name());
+        Destination pattern = source.isTopic() ? state.patterns().find(source.name()) : null;
+        if (pattern == null) return literal;
+        boolean hasSource = source.retained()
+                ? pattern.retention() != null
+                : !matching(pattern, source).isEmpty();
+        return hasSource || literal == null ? pattern : literal;
     }
 
     static Retention retentionOf(Destination destination) {
@@ -37,12 +49,16 @@ public final class MessageSources {
                         + " retention.time 7d'");
     }
 
-    private static Subscription durableSubscription(Destination topic, MessageSource source) {
-        List<Subscription> matches = topic.subscriptions().stream()
+    private static List<Subscription> matching(Destination topic, MessageSource source) {
+        return topic.subscriptions().stream()
                 .filter(each -> each.isDurable() && each.terms().name().equals(source.subscription()))
                 .filter(each ->
                         source.client().map(each.terms().owner()::equals).orElse(true))
                 .toList();
+    }
+
+    private static Subscription durableSubscription(Destination topic, MessageSource source) {
+        List<Subscription> matches = matching(topic, source);
         if (matches.isEmpty()) {
             String owner = source.client()
                     .map(id -> id.isEmpty() ? " without a client id" : " with client id '" + id + "'")

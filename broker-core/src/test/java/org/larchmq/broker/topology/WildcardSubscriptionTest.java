@@ -1,6 +1,7 @@
 package org.larchmq.broker.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -10,8 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.retention.RetainedOrders;
 import org.larchmq.broker.session.HalfRequest;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -267,5 +272,36 @@ class WildcardSubscriptionTest extends RetainedOrders {
         assertThat(subscriber.deliveries).isEmpty();
         admin("change redrive\t9\tbegin\tDLQ\t");
         assertThat(topics(subscriber)).containsExactly("prices.eur");
+    }
+
+    @Test
+    void seekReplaysAllTopicsInOrder() {
+        admin("destination set topic://prices.>\tretention.time\t1h");
+        SimulatedClient subscriber = subscribe("prices.>", DURABLE);
+        subscribe("prices.*", 0).disconnect();
+        assertThat(broker.shard.state().patterns().find("prices.*").retention()).isNull();
+        publish("prices.>", message());
+        for (Route route : Route.values()) publish("prices." + route, route, message());
+        succeed(then -> subscriber.acknowledge(true, then, new long[] {1, 1, 7}));
+        relocateAll();
+        crashAndLoseCatalog();
+
+        var source = MessageSource.subscription("prices.>", "prices.>");
+        var request = new SeekRequest(source, new SeekRequest.Beginning(), false, false);
+        assertThat(broker.administer(admin -> admin.seek(request)).messages()).isEqualTo(7);
+        assertThat(topics(subscribe("prices.>", DURABLE))).isEqualTo(topics(subscriber));
+    }
+
+    @Test
+    void clusterMustBeUpgradedFirst() {
+        var journal = broker.journal();
+        journal.limitTo(FeatureLevel.V1);
+        var state = broker.shard.state();
+        var patterns = new PatternLifecycle(
+                new Foundation(state, journal, broker.shard.log(), null, broker.loop, clock),
+                new Destinations(SimulatedBroker.SETTINGS, state, journal));
+        assertThatThrownBy(() -> patterns.open("prices.>"))
+                .hasMessageContainingAll("wildcard", "larchmq cluster upgrade");
+        assertThat(state.patterns().all()).isEmpty();
     }
 }
