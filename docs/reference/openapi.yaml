@@ -49,6 +49,28 @@ paths:
                 - $ref: '#/components/schemas/Health'
                 - $ref: '#/components/schemas/Problem'
       security: []
+  /health/voting:
+    get:
+      operationId: health.voting
+      summary: 200 when the broker is an in-sync voter of its cluster, or standalone and ready.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Health'
+        default:
+          $ref: '#/components/responses/Problem'
+        '503':
+          description: Not healthy.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                - $ref: '#/components/schemas/Health'
+                - $ref: '#/components/schemas/Problem'
+      security: []
   /health/checks:
     get:
       operationId: health.checks
@@ -2246,6 +2268,136 @@ paths:
                   description: The client id of the subscription; empty for none.
                   type: string
                   maxLength: 8192
+  /api/v1/cluster/status:
+    get:
+      operationId: cluster.status
+      summary: Show the cluster as this broker or the leader sees it.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterStatus'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: leader
+        in: query
+        required: false
+        schema:
+          description: In a cluster, ask the leader in place of this broker.
+          type: boolean
+  /api/v1/cluster/move:
+    post:
+      operationId: cluster.move
+      summary: Begin a leadership transfer.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                to:
+                  description: Replica id of the new leader; any in-sync voter if not given.
+                  type: string
+                  maxLength: 16
+  /api/v1/cluster/drain:
+    post:
+      operationId: cluster.drain
+      summary: Keep this broker from leading while another one can.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                end:
+                  description: Make the broker eligible for leadership again.
+                  type: boolean
+  /api/v1/cluster/remove:
+    post:
+      operationId: cluster.remove
+      summary: Permanently remove or replace a replica. Repeat until done.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - replica
+              properties:
+                replica:
+                  description: Id of the replica to remove.
+                  type: string
+                  maxLength: 16
+                replacement:
+                  description: Id of an in-sync learner that takes over the vote.
+                  type: string
+                  maxLength: 16
+  /api/v1/cluster/upgrade:
+    post:
+      operationId: cluster.upgrade
+      summary: Raise the feature level. Repeat until done.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties: {}
   /api/v1/whoami:
     get:
       operationId: whoami
@@ -2918,6 +3070,32 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Member'
+    ClusterChange:
+      type: object
+      additionalProperties: false
+      required:
+      - done
+      - summary
+      properties:
+        done:
+          type: boolean
+        summary:
+          type: string
+    ClusterStatus:
+      type: object
+      additionalProperties: false
+      required:
+      - cluster
+      - brokers
+      properties:
+        cluster:
+          type: object
+          additionalProperties: {}
+        brokers:
+          type: array
+          items:
+            type: object
+            additionalProperties: {}
     Connection:
       type: object
       additionalProperties: false

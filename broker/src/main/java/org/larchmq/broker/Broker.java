@@ -255,6 +255,7 @@ public final class Broker implements AutoCloseable {
                             + e.getMessage() + ". Remedy: choose another port with cluster.port",
                     e);
         }
+        clients.checkRenewalsWith(member::checkRenewal);
         rules = new ClusterRules(loop, () -> runtime);
         rules.takeOver(settings.authenticator().access());
         new LoopTasks(shardLoop, this::ended).executeEvery(rules::look, ClusterRules.LOOK_MILLIS);

@@ -8,6 +8,7 @@ import java.util.List;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.protocol.net.Listener;
 import org.larchmq.protocol.net.TlsEnd;
+import org.larchmq.tls.RenewalCheck;
 import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,10 @@ final class ClientPorts implements AutoCloseable {
                                     + ". Remedy: choose another address or port with network.host and " + setting,
                     e);
         }
+    }
+
+    void checkRenewalsWith(RenewalCheck check) {
+        if (tlsEnd != null) tlsEnd.checkRenewalsWith(check);
     }
 
     List<Listener> listeners() {

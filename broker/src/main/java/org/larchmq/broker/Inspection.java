@@ -11,8 +11,13 @@ import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.cluster.member.Member;
+import org.larchmq.cluster.status.ClusterReply;
+import org.larchmq.cluster.status.ClusterRequest;
+import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.larch.Endpoint;
+import org.larchmq.tls.Tls;
+import org.larchmq.tls.TlsException;
 
 /** What the administration of a server sees of a running broker. Any thread. */
 public final class Inspection {
@@ -49,6 +54,11 @@ public final class Inspection {
         return Optional.ofNullable(serving.get()).map(runtime -> runtime.shard().administrator());
     }
 
+    /** See {@link Member#checkRenewal}. */
+    public void checkRenewal(Tls candidate) throws TlsException {
+        if (member != null) member.checkRenewal(candidate);
+    }
+
     public Vitals vitals() {
 
         ShardRuntime runtime = serving.get();
@@ -73,9 +83,14 @@ public final class Inspection {
         if (member != null) member.relay().serve(answering);
     }
 
-    /** Describes the cluster in lines of name=value with tabs between them; empty for a broker that stands alone. */
-    public CompletableFuture<String> cluster() {
-        if (member == null) return CompletableFuture.completedFuture("");
-        return CompletableFuture.supplyAsync(() -> member.answer("status"), loop::execute);
+    /** Carries out one step of a change to the cluster. Not for a standalone broker. */
+    public CompletableFuture<ClusterReply> changeCluster(ClusterRequest request) {
+        return CompletableFuture.supplyAsync(() -> ClusterReply.decode(member.answer(request.encode())), loop::execute);
+    }
+
+    /** Empty for a standalone broker. */
+    public CompletableFuture<Optional<ClusterStatus>> cluster() {
+        if (member == null) return CompletableFuture.completedFuture(Optional.empty());
+        return CompletableFuture.supplyAsync(() -> Optional.of(member.status()), loop::execute);
     }
 }

@@ -30,6 +30,7 @@ class DependencyTest {
                         "org.larchmq.broker.settings",
                         "org.larchmq.cluster.member",
                         "org.larchmq.cluster.link",
+                        "org.larchmq.cluster.status",
                         "org.larchmq.cluster.group",
                         "org.larchmq.store..",
                         "org.larchmq.wire",

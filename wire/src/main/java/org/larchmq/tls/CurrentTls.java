@@ -41,6 +41,7 @@ public final class CurrentTls {
     private final ReentrantLock lock = new ReentrantLock();
     private Contents contents;
     private volatile Tls last;
+    private volatile RenewalCheck renewals = candidate -> {};
 
     public CurrentTls(TlsFiles files) {
         this(files, null);
@@ -75,6 +76,11 @@ public final class CurrentTls {
         }
     }
 
+    /** Subjects every change after the first {@link #read} to a check. */
+    public void checkRenewalsWith(RenewalCheck check) {
+        renewals = check;
+    }
+
     /** What {@link #read} has returned last; null before. */
     public Tls last() {
         return last;
@@ -98,16 +104,19 @@ public final class CurrentTls {
             if (now.isSame(contents)) return last;
             Identity own = files.certificate() == null ? null : identity(now);
             if (own != null && last != null) checkReplacement(last.certificate(), own.chain[0]);
+            Tls candidate;
             try {
                 SSLContext context = SSLContext.getInstance("TLS");
                 X509Certificate shown = own == null ? null : own.chain[0];
                 var trust = trustManagers(now);
                 trust[0] = new CheckedTrust((X509ExtendedTrustManager) trust[0], peers, shown);
                 context.init(own == null ? null : keyManagers(own), trust, null);
-                last = new Tls(context, shown, own == null ? null : own.firstToExpire());
+                candidate = new Tls(context, shown, own == null ? null : own.firstToExpire());
             } catch (GeneralSecurityException | IOException e) {
                 throw new TlsException("TLS cannot be used: " + e.getMessage(), e);
             }
+            if (last != null) renewals.check(candidate);
+            last = candidate;
             contents = now;
             return last;
         } finally {

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** Says which file of certificates or keys cannot be used, why, and what to do. */
 public final class TlsException extends IOException {
-    TlsException(String message, Throwable cause) {
+    public TlsException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -114,7 +114,7 @@ public final class QuorumFile implements BallotBox {
     }
 
     private static StoreException damaged(Disk disk, String directory) {
-        String detail = "nobody knows whom this replica has voted for, so it can go on only as a new replica";
+        String detail = "this replica's vote is unknown, so it can rejoin only as a new replica";
         return new StoreException(StoreError.DAMAGED_REPLICA, disk.describe(path(directory)), 0, detail, null);
     }
 

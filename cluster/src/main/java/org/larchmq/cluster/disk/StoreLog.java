@@ -242,11 +242,11 @@ public final class StoreLog implements QuorumLog {
         try {
             log.mend(range);
         } catch (RefusedRange e) {
-            LOG.warn("LMQ501 What another replica sent for damaged entries is of no use: {}", e.getMessage());
+            LOG.warn("LMQ501 Cannot repair corrupt entries with the copy from another replica: {}", e.getMessage());
             return false;
         }
         LOG.info(
-                "The log from {} to {} was damaged, and has the entries of another replica now",
+                "Repaired the corrupt log range from {} to {} with the entries of another replica",
                 range.from(),
                 range.to());
         return true;

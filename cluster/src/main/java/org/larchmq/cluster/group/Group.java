@@ -88,8 +88,8 @@ public final class Group implements AutoCloseable {
             if (hasComplained) return;
             hasComplained = true;
             LOG.warn(
-                    "LMQ518 JGroups does not work, and is tried again; brokers that know each other do without it: {}. Remedy: check"
-                            + " cluster.groupPort and cluster.discovery",
+                    "LMQ518 JGroups discovery failed and will be retried; brokers that already know each"
+                            + " other are not affected: {}. Remedy: check cluster.groupPort and cluster.discovery",
                     protocols.settings().withoutUrl(e.toString()));
         }
     }

@@ -4,7 +4,7 @@ package org.larchmq.cluster.link;
 public final class BadMessage extends RuntimeException {
     BadMessage(String why, Throwable cause) {
         super(
-                "Another replica sent something that is no message: " + why
+                "Another replica sent a malformed message: " + why
                         + ". Check that all brokers of the cluster have the same version",
                 cause);
     }

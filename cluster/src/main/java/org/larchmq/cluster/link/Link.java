@@ -205,7 +205,8 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         boolean isFirst = card == null;
-        if (!isFirst && !card.replica().equals(other.replica())) throw new BadMessage("it has another name now", null);
+        if (!isFirst && !card.replica().equals(other.replica()))
+            throw new BadMessage("its replica id has changed", null);
         card = other;
         strangerLimit.cancel(false);
         cutter.expectEntries();

@@ -7,6 +7,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.StatusCodec;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ProtocolException;
@@ -65,6 +67,16 @@ public final class Question {
                         + (e.getMessage() == null ? "it closed the connection" : e.getMessage());
             }
             throw socket.isConnected() ? new Unanswered(why, e) : new IOException(why, e);
+        }
+    }
+
+    /** Asks for the status of the broker's cluster; see {@link #ask(String, String, TlsFiles, List)}. */
+    public static ClusterStatus status(String address, TlsFiles tls, List<String> members) throws IOException {
+        String answer = ask(address, "status", tls, members);
+        try {
+            return StatusCodec.decode(answer);
+        } catch (IllegalArgumentException e) {
+            throw new Unanswered("the broker at " + address + " sent a malformed cluster status", e);
         }
     }
 

@@ -52,7 +52,7 @@ public final class Relay {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         waiting.put(number, new Waiting(link, result));
         var timeout = loop.schedule(
-                () -> result.completeExceptionally(new IOException("no result came")),
+                () -> result.completeExceptionally(new IOException("the call timed out")),
                 PATIENCE_SECONDS,
                 TimeUnit.SECONDS);
         send(link, FrameType.CALL, number, call);
@@ -65,7 +65,7 @@ public final class Relay {
     void received(Link link, FrameType type, ByteReader in) {
         long cluster = links.exchange().card().clusterId();
         if (link.card() == null || cluster == 0 || link.card().clusterId() != cluster)
-            throw new BadMessage("it calls and is no member", null);
+            throw new BadMessage("it sent an administrative call but is not a member", null);
         long number = in.getLong();
         if (in.remaining() > MOST_BYTES)
             throw new BadMessage("a call or result has " + in.remaining() + " bytes", null);

@@ -45,7 +45,7 @@ final class AsyncFlush {
         int millis = settings.flushIntervalMillis();
         if (settings.flush() == BrokerSettings.Flush.SYNC || millis <= LONGEST_INTERVAL_MILLIS) return;
         throw new CannotJoin("store.flushInterval is " + millis
-                + " ms, and a leader that flushes so seldom is taken for one whose disk hangs. Remedy: set"
+                + " ms; a leader that flushes so rarely is treated as having a stalled disk. Remedy: set"
                 + " store.flushInterval to 1s or less");
     }
 
@@ -61,8 +61,9 @@ final class AsyncFlush {
                     endOffset,
                     isAlone
                             ? "is lost, since it is the only voter"
-                            : "is lost unless another replica has it. It counts for nothing until it has caught up with a"
-                                    + " leader, or until all replicas are back and have elected the one with the most log");
+                            : "is lost unless another replica has it. It is excluded from the quorum until it has"
+                                    + " caught up with a leader, or all replicas are back and have elected the one with the"
+                                    + " longest log");
         }
         if (isOn()) unflushed.reset();
         else unflushed.remove();
@@ -126,8 +127,9 @@ final class AsyncFlush {
                 committed != null && SharedSettings.parse(committed.settings()).isFlushAsync();
         if (!isOn() && !isAsyncInLog || isVoter(committed)) throw why;
         membership.markRepairing();
-        LOG.warn("LMQ522 The voters have lost committed entries that they had not flushed (store.flush=async). This"
-                + " replica has some of those but no vote, so it gives up its log and copies theirs");
+        LOG.warn("LMQ522 The voters have lost committed entries that they had not flushed"
+                + " (store.flush=async). This learner has some of them, so it discards its log and resyncs"
+                + " from scratch");
     }
 
     // ---- the end

@@ -18,6 +18,7 @@ import org.larchmq.cluster.link.MutualTls;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class Contacts {
     private final Map<String, Integer> looksOutOfView = new HashMap<>();
     private final Map<Boolean, String> sharedByAnonymous = new HashMap<>();
     private volatile Group group; // null before listen
+    private volatile MutualTls tls; // null without TLS
     private String address;
 
     Contacts(ClusterSettings cluster, BrokerSettings settings, Links links) {
@@ -49,7 +51,7 @@ final class Contacts {
      */
     Card listen(ReplicaId replica, int clientPort, int tlsPort, Release release)
             throws IOException, InterruptedException {
-        MutualTls tls = mutualTls();
+        tls = mutualTls();
         String bound = settings.network().host();
         address = Addresses.withPort(advertised(), links.listen(bound, cluster.port(), tls));
         String host = hostOf(address);
@@ -79,16 +81,17 @@ final class Contacts {
         if (!cluster.reach().advertise().isEmpty()) return cluster.reach().advertise();
         String host = settings.network().host();
         if (!InetAddress.getByName(host).isAnyLocalAddress()) return host;
-        throw new CannotJoin("network.host is " + host + ", which tells other brokers and clients nothing. Remedy: set"
-                + " cluster.advertise to the name by which they reach this machine");
+        throw new CannotJoin("network.host is " + host
+                + ", which other brokers and clients cannot connect to. Remedy: set cluster.advertise to"
+                + " the name by which they reach this machine");
     }
 
     private MutualTls mutualTls() throws TlsException {
         if (!settings.tls().isOn()) {
             if (!settings.authenticator().letsAnyoneIn()) {
                 LOG.warn(
-                        "LMQ519 Clients need a login, but every program that reaches cluster.port can read all messages and give"
-                                + " cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
+                        "LMQ519 Clients must authenticate, but every program that reaches cluster.port can read"
+                                + " all messages and give cluster commands. Remedy: set tls.certificate, tls.key and tls.trust");
             }
             return null;
         }
@@ -101,6 +104,7 @@ final class Contacts {
     }
 
     private static void checkNamed(MutualTls tls, String host) {
+        tls.requireName(host);
         if (tls.isFor(host)) return;
         throw new CannotJoin(
                 "others are told to reach this broker at " + host + ", and tls.certificate is not valid for that"
@@ -115,6 +119,11 @@ final class Contacts {
     void open(Consumer<String> suspected) {
         links.accept();
         group.start(suspected);
+    }
+
+    /** Any thread. */
+    void checkRenewal(Tls candidate) throws TlsException {
+        if (tls != null) tls.approve(candidate);
     }
 
     int groupPort() {

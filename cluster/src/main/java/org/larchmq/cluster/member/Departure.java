@@ -52,13 +52,14 @@ final class Departure {
     /** @param to the broker of the next leader, if it is known */
     void begin(Front front, Standing standing, Card to) {
         clients = front;
-        if (next != null) LOG.info("The broker at {} is to lead now", to == null ? next : to.address());
+        if (next != null) LOG.info("Transferring leadership to the broker at {}", to == null ? next : to.address());
         else if (life.quorum().voters().size() > 1) {
-            LOG.warn("LMQ503 No other broker is in step, so that none can take over: clients wait until one leads."
-                    + " Non-persistent messages stay on this disk alone, and are lost if the others elect a leader"
-                    + " without this broker. Remedy: start this broker again before the others");
+            LOG.warn("LMQ503 No other replica is in sync, so leadership cannot be transferred and clients"
+                    + " wait for an election. Non-persistent messages remain only on this disk, and are lost"
+                    + " if the others elect a leader without this broker. Remedy: restart this broker before"
+                    + " the others");
         }
-        String missing = "this broker stops, and no other one is in step to take its place";
+        String missing = "this broker is shutting down, and no in-sync replica can take over";
         front.follow(new Standing(standing.clusterId(), standing.epoch() + 1, to, standing.members(), missing));
         life.shard().shard().quiesce();
         Runnable keep = () -> place.loop().execute(this::keep);
@@ -91,7 +92,7 @@ final class Departure {
             keptUpTo = life.replicas().logEnd().offset();
             life.lastWritten();
         } catch (RuntimeException e) {
-            LOG.error("LMQ504 What was in this broker's memory could not be kept", e);
+            LOG.error("LMQ504 Could not store the in-memory messages before stepping down", e);
             left.complete(false);
             life.giveUp();
             return;
@@ -138,7 +139,7 @@ final class Departure {
     /** Its shard takes nothing any more, so that this broker cannot go on leading. */
     private void refused(String why) {
         kept = false;
-        LOG.warn("LMQ505 This broker leads no more, and another one is elected: {}", why);
+        LOG.warn("LMQ505 The leadership transfer failed; stepping down for an election: {}", why);
         place.loop().execute(life::giveUp);
     }
 
@@ -148,9 +149,9 @@ final class Departure {
         // when a whole cluster is stopped, the others may have gone before they had the last entry
         boolean isLoss = !isCopied() && (!kept || life.shard().shard().mayHaveNonPersistent());
         if (isLoss) {
-            LOG.error("LMQ504 This broker's time as the leader has ended before a majority had what was in its memory:"
+            LOG.error("LMQ504 Lost leadership before in-memory messages were replicated to a majority:"
                     + " non-persistent messages may be lost. Remedy: check the disks and the network, and let"
-                    + " consumers drain such messages before the next hand-over");
+                    + " consumers drain such messages before the next leadership transfer");
         }
         left.complete(kept && !isLoss);
     }

@@ -133,10 +133,11 @@ public final class Directory {
     /** @throws CannotJoin when its replica has left the cluster, or was removed from it */
     void checkNotRemoved() {
         if (needsRecover(place.disk())) {
-            throw new CannotJoin("the log in " + settings.dataDirectory() + " differs from those of the other replicas,"
-                    + " since 'larchmq repair' has changed it or 'larchmq cluster recover' was cut short. Remedy: if"
-                    + " another broker has the log, start this one with an empty data directory and --seed, and run"
-                    + " 'larchmq cluster replace'; otherwise run 'larchmq cluster recover --accept-loss'");
+            throw new CannotJoin("the log in " + settings.dataDirectory()
+                    + " differs from those of the other replicas, since 'larchmq repair' has changed it or"
+                    + " 'larchmq cluster recover' was interrupted. Remedy: if another broker has the log,"
+                    + " start this one with an empty data directory and --seed, and run 'larchmq cluster"
+                    + " replace'; otherwise run 'larchmq cluster recover --accept-loss'");
         }
         if (!place.disk().exists(REMOVED)) return;
         try (DiskFile file = place.disk().open(REMOVED, false)) {
@@ -200,7 +201,8 @@ public final class Directory {
 
     private static void markRepairing(QuorumFile membership) {
         membership.markRepairing();
-        LOG.warn("LMQ512 This replica has lost a part of its log, and counts for nothing until it has that again");
+        LOG.warn("LMQ512 This replica has lost part of its log, and is excluded from the quorum until it"
+                + " has caught up");
     }
 
     /** Makes an empty directory that of a new member of a cluster. */

@@ -103,7 +103,8 @@ final class Health {
     }
 
     void drain(boolean isWanted) {
-        if (drained != isWanted) LOG.info(isWanted ? "An operator drains this broker" : "This broker may lead again");
+        if (drained != isWanted)
+            LOG.info(isWanted ? "Draining this broker" : "This broker is eligible for leadership again");
         drained = isWanted;
     }
 
@@ -158,8 +159,8 @@ final class Health {
         boolean isWrong = isWrong(0, voters);
         if (isWrong && !saidWrong) {
             LOG.warn(
-                    "LMQ506 The clock of this machine is more than {} ms away from those of most other brokers, so that one of"
-                            + " them leads while one can. Remedy: synchronise the clocks, for example with chrony",
+                    "LMQ506 Clock skew to most other brokers exceeds {} ms, so this broker avoids"
+                            + " leadership. Remedy: synchronise the clocks, for example with chrony",
                     MOST_APART_MILLIS);
         }
         saidWrong = isWrong;

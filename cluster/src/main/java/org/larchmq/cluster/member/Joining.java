@@ -39,6 +39,11 @@ final class Joining {
         AsyncFlush.check(settings.store());
         if (directory.isMember()) {
             directory.checkNotRemoved();
+            if (cluster.bootstrap()) {
+                LOG.warn(
+                        "LMQ508 --bootstrap is ignored: the data directory already belongs to a cluster. Remedy: remove"
+                                + " the flag; if the disk is ever lost, it could create a second cluster");
+            }
             return directory.membership();
         }
         if (!cluster.bootstrap() || isMadeAlready(self, settings)) {
@@ -55,8 +60,11 @@ final class Joining {
     private boolean isMadeAlready(Card self, BrokerSettings settings) {
         for (String seed : cluster.seeds()) {
             if (resolved(seed).equals(resolved(self.address()))) continue;
-            if (statusOf(seed, settings.tls().files()).contains("\tjoined=true")) {
-                LOG.warn("LMQ508 --bootstrap is ignored: the broker at {} belongs to a cluster already", seed);
+            if (hasCluster(seed, settings.tls().files())) {
+                LOG.warn(
+                        "LMQ508 --bootstrap is ignored: the seed {} already belongs to a cluster. Remedy: remove"
+                                + " the flag",
+                        seed);
                 return true;
             }
         }
@@ -68,26 +76,26 @@ final class Joining {
         return new InetSocketAddress(named.getHostString(), named.getPort());
     }
 
-    /** Returns the status of a seed, or an empty text. A seed that takes the connection may be starting, and is asked again. */
-    private String statusOf(String seed, TlsFiles tls) {
+    /** Whether a seed belongs to a cluster. A seed that takes the connection may be starting, and is asked again. */
+    private boolean hasCluster(String seed, TlsFiles tls) {
         String why = "";
         for (int asked = 0; asked < MOST_QUESTIONS; asked++) {
             try {
-                return Question.ask(seed, "status", tls, cluster.reach().members());
+                return Question.status(seed, tls, cluster.reach().members()).joined();
             } catch (Question.Unanswered e) {
                 why = e.getMessage();
             } catch (IOException e) {
                 LOG.debug("The seed {} is not there", seed, e);
-                return "";
+                return false;
             }
         }
         LOG.warn(
-                "LMQ575 The seed {} takes connections, but does not say whether it belongs to a cluster ({}). Remedy: if it"
-                        + " does and this broker makes another one, start this broker with an empty data directory and"
-                        + " without --bootstrap",
+                "LMQ575 Bootstrapping although the seed {} accepts connections and does not report its"
+                        + " status ({}). Remedy: if it belongs to a cluster, stop this broker before clients use"
+                        + " it, move its data directory aside and start it without --bootstrap",
                 seed,
                 why);
-        return "";
+        return false;
     }
 
     private void check(boolean hasLog, Path directory) {
@@ -98,8 +106,9 @@ final class Joining {
         }
         if (hasLog) {
             throw new CannotJoin("the data directory " + directory
-                    + " has the messages of a broker that stood alone, and joining a cluster would lose them. Remedy: give"
-                    + " an empty directory, or make this broker the first of its cluster with --bootstrap");
+                    + " has the messages of a standalone broker, and joining a cluster would lose them."
+                    + " Remedy: give an empty directory, or make this broker the first of its cluster with"
+                    + " --bootstrap");
         }
     }
 
@@ -202,8 +211,10 @@ final class Joining {
             return "the brokers at " + self.address() + " and " + other.address()
                     + " belong to two clusters that are both"
                     + " called '" + self.clusterName()
-                    + "': one was made by 'larchmq cluster recover', or each was begun with --bootstrap. Remedy: keep the"
-                    + " one that has your messages, and start the other broker with an empty data directory and --seed";
+                    + "': one was created by 'larchmq cluster recover' or a repeated --bootstrap. Each may"
+                    + " hold confirmed messages. Remedy: delete no data directory; stop the unwanted cluster,"
+                    + " move its data aside, start its brokers with --seed and without --bootstrap, and see"
+                    + " 'Two clusters with one name' in the manual";
         }
         boolean isCopy =
                 other.replica().equals(self.replica()) && !other.address().equals(self.address());

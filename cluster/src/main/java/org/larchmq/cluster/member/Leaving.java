@@ -56,9 +56,9 @@ final class Leaving {
     private void endWithoutShard() {
         boolean isLoss = life.leadsWithNonPersistent();
         if (isLoss) {
-            LOG.error("LMQ504 This broker stops while it takes over, and no majority has followed it in time: the"
-                    + " non-persistent messages that the last leader has handed over may be lost. Remedy: stop the"
-                    + " brokers of a cluster one after the other, and let consumers drain such messages first");
+            LOG.error("LMQ504 Shutting down before a majority has confirmed this broker as the new leader:"
+                    + " non-persistent messages from the previous leader may be lost. Remedy: stop the brokers"
+                    + " of a cluster one at a time, and let consumers drain such messages first");
         }
         left.complete(!isLoss);
         life.end(); // it must not be elected any more

@@ -195,11 +195,11 @@ final class Life {
         try {
             action.run();
         } catch (RefusedRange e) {
-            report("What the leader sent is not taken", e);
+            report("Rejected entries from the leader", e);
         } catch (BrokenQuorum e) {
             log.giveUpIfPermitted(e);
         } catch (StoreException e) {
-            if (e.error().isPassing()) report("This replica falls behind", e);
+            if (e.error().isPassing()) report("This replica cannot append entries", e);
             else log.failIfDamaged(e);
         }
         if (log.isOver(quorum)) {
@@ -224,7 +224,7 @@ final class Life {
         long at = now.getAsLong();
         if (troubleAt != Long.MIN_VALUE && at - troubleAt < TROUBLE_NANOS) return;
         troubleAt = at;
-        LOG.warn("LMQ509 {}, and is tried again: {}", what, why.getMessage());
+        LOG.warn("LMQ509 {}; retrying: {}", what, why.getMessage());
     }
 
     private void wake() {

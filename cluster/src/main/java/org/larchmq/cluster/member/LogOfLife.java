@@ -128,8 +128,8 @@ final class LogOfLife implements StoreLog.OwnEntries {
     boolean isDifferent() {
         if (store.difference() == null || failed) return failed;
         LOG.error(
-                "LMQ510 The state of this replica differs from its leader's: {}. It is made anew from the log. Report this,"
-                        + " with the logs of all brokers",
+                "LMQ510 The state of this replica differs from its leader's: {}. Rebuilding it from the"
+                        + " log. Report this, with the logs of all brokers",
                 store.difference());
         return failed = true;
     }
@@ -147,7 +147,9 @@ final class LogOfLife implements StoreLog.OwnEntries {
     /** Ends this life when an entry went bad before it was applied: recovery cuts it, and it is fetched again. Throws anything else. */
     void failIfDamaged(StoreException e) {
         if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
-        LOG.warn("LMQ511 The log is damaged, and this replica opens it again to fetch that part anew: {}", e.finding());
+        LOG.warn(
+                "LMQ511 The log is corrupt; this replica reopens it and fetches that range from the" + " leader: {}",
+                e.finding());
         failed = true;
     }
 

@@ -22,6 +22,9 @@ import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.core.Quorum;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.tls.Tls;
+import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,7 @@ public final class Member implements Exchange, Life.Listener {
     private final Voting voting;
     private final Operator operator;
     private final Looks looks;
+    private final DuplicateClusterDetector duplicates;
     private final LongSupplier now;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
 
@@ -74,6 +78,8 @@ public final class Member implements Exchange, Life.Listener {
         this.voting = new Voting(cluster, links);
         this.operator = new Operator(cluster, health, voting, links, this::handOver);
         this.looks = new Looks(place.loop(), this::sayHowItIs, this::look, () -> contacts.isCalm(life, self, health));
+        this.duplicates = new DuplicateClusterDetector(
+                cluster, settings.tls().files(), place.loop(), this::status, front::failed);
         long originNanos = place.clock().nanoTime();
         this.now = () -> place.clock().nanoTime() - originNanos;
     }
@@ -260,6 +266,16 @@ public final class Member implements Exchange, Life.Listener {
                 : life.replicas().featureLevel();
     }
 
+    /** On the shard's loop. */
+    public ClusterStatus status() {
+        return StatusCollector.collect(cluster, new Operator.View(life, standing(), self), health);
+    }
+
+    /** Rejects changed TLS files with which this broker could not reach its cluster. Blocks. */
+    public void checkRenewal(Tls candidate) throws TlsException {
+        contacts.checkRenewal(candidate);
+    }
+
     public Relay relay() {
         return links.relay();
     }
@@ -280,7 +296,9 @@ public final class Member implements Exchange, Life.Listener {
 
     @Override
     public Refusal refusal(Card other) {
-        return joining.refusal(self, other, life == null || life.isOver() ? null : life.replicas());
+        Refusal refusal = joining.refusal(self, other, life == null || life.isOver() ? null : life.replicas());
+        if (refusal != null && !refusal.isFinal()) duplicates.linkRejected(other.address());
+        return refusal;
     }
 
     @Override
@@ -314,7 +332,7 @@ public final class Member implements Exchange, Life.Listener {
         inbox.lost(other.replica());
         looks.hasten();
         if (closed || membership == null) return;
-        LOG.warn("LMQ513 The connection to the broker at {} has ended", other.address());
+        LOG.warn("LMQ513 Lost the connection to the broker at {}", other.address());
         if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
     }
 
@@ -340,7 +358,10 @@ public final class Member implements Exchange, Life.Listener {
     public void refused(String address, Refusal refusal) {
         if (membership == null) failed(new CannotJoin(refusal.why()));
         else if (refusal.isFinal()) removed(refusal.why());
-        else reports.refused(address, refusal.why());
+        else {
+            reports.refused(address, refusal.why());
+            duplicates.linkRejected(address);
+        }
     }
 
     @Override
@@ -392,6 +413,7 @@ public final class Member implements Exchange, Life.Listener {
         place.loop().execute(() -> {
             closed = true;
             looks.stop();
+            duplicates.close();
             links.close();
             try {
                 if (life != null) life.end();

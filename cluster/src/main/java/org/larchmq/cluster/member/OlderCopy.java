@@ -28,10 +28,10 @@ final class OlderCopy {
             if (hadOffset <= endOffset) continue;
             membership.markRepairing();
             LOG.warn(
-                    "LMQ523 The log of this replica ends at {}, and the broker at {} has known it with a committed log up to {}:"
-                            + " the data directory is an older copy, or its disk has lost flushed writes. It counts for nothing"
-                            + " until it has caught up with a leader. Remedy: start all other brokers and keep them running;"
-                            + " never restore a single broker from a snapshot",
+                    "LMQ523 The log of this replica ends at {}, and the broker at {} has seen it committed"
+                            + " up to {}: the data directory is an older copy, or its disk has lost flushed writes. It"
+                            + " is excluded from the quorum until it has caught up with a leader. Remedy: start all"
+                            + " other brokers and keep them running; never restore a single broker from a snapshot",
                     endOffset,
                     life.replicas().address(voter),
                     hadOffset);

@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.status.ClusterReply;
+import org.larchmq.cluster.status.StatusCodec;
 
 /**
  * Does what an operator's command line asks of this broker. Nothing here waits: a command that needs time is answered with
@@ -13,7 +15,7 @@ import org.larchmq.cluster.quorum.ReplicaId;
  *
  * <pre>
  * | question         | asked of   | does                                                                          |
- * | status           | any broker | tells how the cluster stands; see {@link StatusText}                          |
+ * | status           | any broker | tells how the cluster stands; see {@link StatusCodec}                         |
  * | move [ID]        | the leader | has another replica lead                                                      |
  * | drain            | any broker | it leads no more, as long as another one can                                  |
  * | drain end        | any broker | takes that back                                                               |
@@ -24,8 +26,8 @@ import org.larchmq.cluster.quorum.ReplicaId;
  * On the shard's loop.
  */
 final class Operator {
-    private static final Reply NO_ID =
-            Reply.refused("a replica is named by 16 digits, as 'larchmq cluster nodes' shows them");
+    private static final ClusterReply NO_ID =
+            ClusterReply.refused("a replica id has 16 hexadecimal digits; see 'larchmq cluster nodes'");
 
     private final ClusterSettings cluster;
     private final Health health;
@@ -54,18 +56,18 @@ final class Operator {
         ReplicaId first = words.length > 1 ? id(words[1]) : null;
         ReplicaId second = words.length > 2 ? id(words[2]) : null;
         boolean isMalformed = words.length > 1 && first == null || words.length > 2 && second == null;
-        if (isMalformed && List.of("move", "remove").contains(words[0])) return NO_ID.toString();
+        if (isMalformed && List.of("move", "remove").contains(words[0])) return NO_ID.encode();
         return switch (words[0]) {
-            case "status" -> StatusText.of(cluster, view, health);
-            case "drain" -> drain(view, words.length == 1).toString();
-            case "move" -> leading(view).orElseGet(() -> move(view, first)).toString();
-            case "upgrade" -> leading(view).orElseGet(() -> upgrade(view)).toString();
+            case "status" -> StatusCodec.encode(StatusCollector.collect(cluster, view, health));
+            case "drain" -> drain(view, words.length == 1).encode();
+            case "move" -> leading(view).orElseGet(() -> move(view, first)).encode();
+            case "upgrade" -> leading(view).orElseGet(() -> upgrade(view)).encode();
             case "remove" ->
-                leading(view).orElseGet(() -> remove(view, first, second)).toString();
+                leading(view).orElseGet(() -> remove(view, first, second)).encode();
             default ->
-                Reply.refused("this broker does not know the command '" + words[0]
+                ClusterReply.refused("this broker does not know the command '" + words[0]
                                 + "'. Remedy: use the command line of the same version as the broker")
-                        .toString();
+                        .encode();
         };
     }
 
@@ -73,82 +75,91 @@ final class Operator {
         return text.matches("[0-9a-f]{16}") ? new ReplicaId(Long.parseUnsignedLong(text, 16)) : null;
     }
 
-    private static Optional<Reply> leading(View view) {
+    private static Optional<ClusterReply> leading(View view) {
         String broker = "the broker at " + view.self().address();
-        if (!view.serves() || view.life().isOver()) return Optional.of(Reply.again(broker + " does not lead"));
-        if (view.life().shard().shard().isEnding()) return Optional.of(Reply.again(broker + " is handing over"));
+        if (!view.serves() || view.life().isOver())
+            return Optional.of(ClusterReply.again(broker + " is not the leader"));
+        if (view.life().shard().shard().isEnding())
+            return Optional.of(ClusterReply.again(broker + " is transferring leadership"));
         return Optional.empty();
     }
 
-    private Reply drain(View view, boolean isWanted) {
+    private ClusterReply drain(View view, boolean isWanted) {
         health.drain(isWanted);
         links.tell(health.own(view.life())); // nobody is to choose it meanwhile
-        return Reply.done(isWanted ? "it leads no more as soon as another broker can" : "it may lead again");
+        return ClusterReply.done(
+                isWanted
+                        ? "the broker is drained and steps down as soon as another one can lead"
+                        : "the broker is eligible for leadership again");
     }
 
-    private Reply move(View view, ReplicaId to) {
+    private ClusterReply move(View view, ReplicaId to) {
         Life life = view.life();
-        if (view.self().replica().equals(to)) return Reply.done("it leads already");
+        if (view.self().replica().equals(to)) return ClusterReply.done("it is already the leader");
         boolean isAble = to != null
                 && links.card(to) != null
                 && life.quorum().voters().contains(to)
                 && life.quorum().isInStep(to, life.now());
         if (to != null && !isAble) {
-            return Reply.refused(
-                    "replica " + to + " cannot lead now: it does not vote, or is not in step. Remedy: wait until"
-                            + " 'larchmq cluster status' says that it is in step");
+            return ClusterReply.refused("replica " + to
+                    + " cannot lead now: it is not an in-sync voter. Remedy: wait until 'larchmq cluster"
+                    + " status' says that it is in sync");
         }
         if (to != null && !health.isWilling(to, life.quorum().voters())) {
-            return Reply.refused(
-                    "replica " + to + " would hand over again at once: it is drained, or its clock is wrong."
-                            + " Remedy: 'larchmq cluster drain --end' for that broker, or synchronise the clocks");
+            return ClusterReply.refused("replica " + to
+                    + " would step down immediately: it is drained, or its clock is skewed. Remedy: 'larchmq"
+                    + " cluster drain --end' for that broker, or synchronise the clocks");
         }
         Succession succession = new Succession(life, view.self(), links, health);
         List<String> differences = to == null ? List.of() : succession.differences(links.card(to));
         if (!differences.isEmpty() && succession.hasFitVoter()) {
-            return Reply.refused("replica " + to + " would hand over again at once: it differs from the cluster in "
-                    + String.join(", ", differences) + ". Remedy: give all brokers the same settings");
+            return ClusterReply.refused(
+                    "replica " + to + " would step down immediately: it differs from the cluster in "
+                            + String.join(", ", differences) + ". Remedy: give all brokers the same settings");
         }
         Optional<ReplicaId> next = to != null ? Optional.of(to) : succession.best();
         if (next.isEmpty()) {
-            return Reply.refused(
-                    "no other replica is in step, so that none can lead. Remedy: start the others, and wait until"
-                            + " 'larchmq cluster status' says that they are in step");
+            return ClusterReply.refused(
+                    "no other replica is in sync, so none can take over. Remedy: start the others, and wait"
+                            + " until 'larchmq cluster status' says that they are in sync");
         }
         handOver.accept(next.get());
-        return Reply.done("replica " + next.get() + " is to lead");
+        return ClusterReply.done("replica " + next.get() + " is becoming the leader");
     }
 
-    private Reply remove(View view, ReplicaId id, ReplicaId next) {
+    private ClusterReply remove(View view, ReplicaId id, ReplicaId next) {
         if (id == null) return NO_ID;
         if (!id.equals(view.self().replica())) return voting.remove(view.life(), id, next);
-        Optional<Reply> obstacle = voting.obstacleToReplacing(view.life(), id, next);
+        Optional<ClusterReply> obstacle = voting.obstacleToReplacing(view.life(), id, next);
         if (obstacle.isPresent()) return obstacle.get();
-        Reply moved = move(view, null); // a leader that is removed leaves nothing behind
-        return moved.kind().equals("done") ? Reply.again("it hands over first") : moved;
+        ClusterReply moved = move(view, null); // a leader that is removed leaves nothing behind
+        return moved.kind() == ClusterReply.Kind.DONE
+                ? ClusterReply.again("it is transferring leadership first")
+                : moved;
     }
 
-    private Reply upgrade(View view) {
+    private ClusterReply upgrade(View view) {
         Replicas replicas = view.life().replicas();
-        if (replicas.isChanging()) return Reply.again("the change is not on a majority of disks yet");
+        if (replicas.isChanging()) return ClusterReply.again("the change is not committed yet");
         List<Card> brokers = view.standing().members();
         int level = brokers.stream()
                 .mapToInt(card -> card.release().featureLevel())
                 .max()
                 .orElseThrow();
-        if (level <= replicas.featureLevel()) return Reply.done("the feature level is " + level);
+        if (level <= replicas.featureLevel()) return ClusterReply.done("the feature level is " + level);
         for (ReplicaId voter : view.life().quorum().voters().ids()) {
             if (brokers.stream().anyMatch(card -> card.replica().equals(voter))) continue;
-            return Reply.refused("the broker at " + replicas.address(voter) + " is away, so its version is not known."
-                    + " Remedy: start it with the new version, or remove it");
+            return ClusterReply.refused("the broker at " + replicas.address(voter)
+                    + " is unreachable, so its version is not known. Remedy: start it with the new version, or"
+                    + " remove it");
         }
         for (Card card : brokers) {
             if (card.release().featureLevel() == level) continue;
-            return Reply.refused("the broker at " + card.address() + " has version "
+            return ClusterReply.refused("the broker at " + card.address() + " has version "
                     + card.release().version() + ", which cannot read feature level " + level
                     + ". Remedy: restart it with the new version");
         }
         replicas.raiseFeatureLevel(level);
-        return Reply.again("the change is not on a majority of disks yet");
+        return ClusterReply.again("the change is not committed yet");
     }
 }

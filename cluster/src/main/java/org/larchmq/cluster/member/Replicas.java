@@ -19,7 +19,8 @@ final class Replicas {
 
     /** @return why it is not done; empty when it is in the log, and counts from now on */
     Optional<String> changeVoters(VoterSet next) {
-        AtomicReference<Optional<String>> refused = new AtomicReference<>(Optional.of("This replica does not lead"));
+        AtomicReference<Optional<String>> refused =
+                new AtomicReference<>(Optional.of("This replica is not the leader"));
         life.step(() -> refused.set(life.quorum().changeVoters(next, life.now())));
         life.writtenBeside();
         return refused.get();

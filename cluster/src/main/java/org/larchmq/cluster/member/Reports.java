@@ -25,13 +25,13 @@ final class Reports {
     /** Looks whether somebody leads, some times a second, and says when nobody does for long. */
     void look(boolean isLeaderless, Supplier<String> why) {
         looks = isLeaderless ? looks + 1 : 0;
-        if (looks % AGAIN_LOOKS == LATE_LOOKS) LOG.warn("LMQ514 No client is served: {}", why.get());
+        if (looks % AGAIN_LOOKS == LATE_LOOKS) LOG.warn("LMQ514 No leader, so clients are not served: {}", why.get());
     }
 
     /** Another broker wants nothing of this one. It is asked again and again, and said once. */
     void refused(String address, String why) {
         if (!why.equals(refusals.put(address, why)))
-            LOG.warn("LMQ515 The broker at {} refuses this one: {}", address, why);
+            LOG.warn("LMQ515 The broker at {} rejects this broker: {}", address, why);
     }
 
     /** Says what two brokers of a cluster have set otherwise: once, and again if they have agreed in between. */
@@ -74,9 +74,10 @@ final class Reports {
 
     /** Another broker leads. @param card of the leader, if it is connected */
     static void leader(ReplicaId leader, Card self, Card card, int epoch) {
-        if (leader.equals(self.replica())) LOG.info("This broker leads the cluster, in epoch {}", epoch);
-        else if (card == null) LOG.info("Replica {} leads, in epoch {}, and is not connected yet", leader, epoch);
-        else LOG.info("The broker at {} leads, in epoch {}", card.address(), epoch);
+        if (leader.equals(self.replica())) LOG.info("This broker is the leader in epoch {}", epoch);
+        else if (card == null)
+            LOG.info("Replica {} is the leader in epoch {}, and is not connected yet", leader, epoch);
+        else LOG.info("The broker at {} is the leader in epoch {}", card.address(), epoch);
     }
 
     /** Why nobody serves clients. @param members this broker and those that it is connected to */
@@ -85,13 +86,13 @@ final class Reports {
         VoterSet voters = life.quorum().voters();
         if (life.quorum().isLeader()) return "this broker is taking over from another one; try again in a moment";
         if (life.quorum().hasLostVoters()) {
-            return "this replica has lost the part of its log that names the replicas, and elects only one that has that part."
-                    + " Start all others, above all the one that joined last; if they are gone for good, see"
-                    + " 'larchmq cluster recover'";
+            return "this replica has lost the part of its log that names the replicas, and elects only one"
+                    + " that has that part. Start all others, above all the one that joined last; if they are"
+                    + " permanently lost, see 'larchmq cluster recover'";
         }
         if (voters.size() == 0 && members.size() > 1) {
-            return "this broker has no log yet, and waits until another one leads; try again in a moment. If that lasts,"
-                    + " ask one of the others for its status";
+            return "this broker has no log yet, and waits for a leader; try again in a moment. If that"
+                    + " lasts, ask one of the others for its status";
         }
         if (life.quorum().isRepairing() && voters.size() <= 1) {
             return "this replica is new or has lost a part of its log, and knows no other that could lead. Start the others;"
@@ -102,12 +103,31 @@ final class Reports {
         String electing = "cluster '" + cluster + "' is electing a leader; try again in a moment";
         if (there == voters.size()) return electing;
         if (there >= voters.majority()) {
-            return electing + ". If that lasts, start the replicas that are away: one that has lost a part of its log"
-                    + " does not count, nor does one with store.flush=async whose machine has stopped. If they are gone"
-                    + " for good, see 'larchmq cluster recover'";
+            return electing + ". If that lasts, start the replicas that are unreachable: one that has lost a part of"
+                    + " its log is excluded from the quorum, as is one with store.flush=async whose machine"
+                    + " has stopped. If they are permanently lost, see 'larchmq cluster recover'";
         }
         return "cluster '" + cluster + "' has no leader: " + voters.majority() + " of its " + voters.size()
-                + " replicas are needed, and " + there + (there == 1 ? " is" : " are") + " there. Start the others";
+                + " replicas are needed, and " + there + (there == 1 ? " is" : " are") + " reachable. "
+                + quorumRemedy(life, members);
+    }
+
+    /** A broker with another replica id at a voter's address has lost its data: starting it again cannot help. */
+    private static String quorumRemedy(Life life, List<Card> members) {
+        List<ReplicaId> voters = life.quorum().voters().ids();
+        List<String> voterAddresses =
+                voters.stream().map(life.replicas()::address).toList();
+        List<String> wiped = members.stream()
+                .filter(card -> !voters.contains(card.replica()))
+                .map(Card::address)
+                .filter(voterAddresses::contains)
+                .toList();
+        String first = wiped.isEmpty()
+                ? "Start the others"
+                : String.join(" and ", wiped) + " came back with an empty data directory and cannot vote. Start a"
+                        + " majority on their original disks, then run 'larchmq cluster replace' for each lost disk";
+        return first + ". If a majority of the disks is lost, stop the surviving broker and run"
+                + " 'larchmq cluster recover --data DIR'";
     }
 
     static void joined(Card self) {

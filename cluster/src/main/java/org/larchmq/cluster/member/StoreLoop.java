@@ -57,9 +57,7 @@ final class StoreLoop implements ShardLoop {
 
     private void rebuild(StoreException damage) {
         LOG.warn(
-                "LMQ524 A file that is derived from the log is damaged, and this replica opens its store again to"
-                        + " rebuild it: {}",
-                damage.finding());
+                "LMQ524 A derived file is corrupt. This replica reopens its store to rebuild it: {}", damage.finding());
         reopen.run();
     }
 

@@ -10,6 +10,7 @@ import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 import org.larchmq.cluster.quorum.core.Quorum;
+import org.larchmq.cluster.status.ClusterReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,7 @@ final class Voting {
         Card next = ready.get(0);
         if (life.replicas().changeVoters(voters.with(next.replica())).isPresent()) return; // it is tried again
         LOG.info(
-                "The broker at {} has caught up: {} of {} replicas confirm from now on",
+                "The broker at {} has caught up and is now a voter ({} of {})",
                 next.address(),
                 voters.size() + 1,
                 wanted);
@@ -84,9 +85,10 @@ final class Voting {
                     links.card(voter) == null && life.replicas().address(voter).equals(card.address());
             if (!isGone || !named.add(card.replica())) continue;
             LOG.warn(
-                    "LMQ517 The broker at {} has an empty data directory now, and is a new replica ({}). The one that it had before"
-                            + " ({}) still counts, and is missing. Remedy: if its disk is lost, larchmq cluster replace {} {};"
-                            + " if it was only not mounted, stop that broker, mount it and start the broker again",
+                    "LMQ517 The broker at {} has an empty data directory now, and is a new replica ({}). Its"
+                            + " previous replica ({}) is still a voter, and is unreachable. Remedy: if its disk is"
+                            + " lost, larchmq cluster replace {} {}; if it was only not mounted, stop that broker,"
+                            + " mount it and start the broker again",
                     card.address(),
                     card.replica(),
                     voter,
@@ -100,18 +102,17 @@ final class Voting {
      *
      * @param next the one that is to vote in its place; null for any
      */
-    Reply remove(Life life, ReplicaId id, ReplicaId next) {
+    ClusterReply remove(Life life, ReplicaId id, ReplicaId next) {
         Quorum quorum = life.quorum();
         if (next != null && !quorum.voters().contains(id)) preferred = next; // an earlier leader may have begun it
-        if (life.replicas().isRemoved(id)) return Reply.done("replica " + id + " is removed");
-        if (life.replicas().isChanging())
-            return Reply.again("the last change of replicas is not on a majority of disks yet");
+        if (life.replicas().isRemoved(id)) return ClusterReply.done("replica " + id + " is removed");
+        if (life.replicas().isChanging()) return ClusterReply.again("the last membership change is not committed yet");
         VoterSet voters = quorum.voters();
         if (!voters.contains(id)) {
             life.replicas().removeLearner(id);
-            return Reply.again("the removal is not on a majority of disks yet");
+            return ClusterReply.again("the removal is not committed yet");
         }
-        Optional<Reply> obstacle = obstacleToReplacing(life, id, next);
+        Optional<ClusterReply> obstacle = obstacleToReplacing(life, id, next);
         if (obstacle.isPresent()) return obstacle.get();
         VoterSet rest = voters.without(id);
         List<ReplicaId> inStep = rest.ids().stream()
@@ -119,41 +120,44 @@ final class Voting {
                 .filter(voter -> quorum.isInStep(voter, life.now()))
                 .toList();
         if (inStep.size() < rest.majority()) {
-            return Reply.refused(
-                    "without replica " + id + " no message could be confirmed: " + rest.majority() + " of the "
+            return ClusterReply.refused(
+                    "without replica " + id + " the cluster would lose its quorum: " + rest.majority() + " of the "
                             + rest.size() + " others would be needed, and " + inStep.size()
-                            + " in step. Remedy: start the others, and wait until 'larchmq cluster status' says that they are in step");
+                            + " in sync. Remedy: start the others, and wait until 'larchmq cluster status' says that"
+                            + " they are in sync");
         }
         Optional<String> why = life.replicas().changeVoters(rest);
-        if (why.isPresent()) return Reply.again(why.get());
+        if (why.isPresent()) return ClusterReply.again(why.get());
         preferred = next;
         LOG.info(
                 "An operator has removed replica {}, at {}", id, life.replicas().address(id));
-        return Reply.again("the removal is not on a majority of disks yet");
+        return ClusterReply.again("the removal is not committed yet");
     }
 
     /** Says why a voter's vote would not pass to another replica; empty when it would, or when {@code next} is null. */
-    Optional<Reply> obstacleToReplacing(Life life, ReplicaId old, ReplicaId next) {
+    Optional<ClusterReply> obstacleToReplacing(Life life, ReplicaId old, ReplicaId next) {
         if (next == null) return Optional.empty();
         VoterSet voters = life.quorum().voters();
         int wanted = life.replicas().settings().replicasOr(cluster);
         String remedy = ". Remedy: name a broker that was started with an empty data directory and --seed";
         String removal = "'larchmq cluster remove " + old + "'";
         if (voters.contains(next)) {
-            return Optional.of(Reply.refused("the broker at " + life.replicas().address(next)
-                    + " votes already, so the cluster would have one replica fewer" + remedy
-                    + "; or, if one fewer is wanted, run " + removal));
+            return Optional.of(
+                    ClusterReply.refused("the broker at " + life.replicas().address(next)
+                            + " is already a voter, so the cluster would have one replica fewer" + remedy
+                            + "; or, if one fewer is wanted, run " + removal));
         }
         if (life.replicas().isRemoved(next))
-            return Optional.of(Reply.refused("replica " + next + " was removed" + remedy));
+            return Optional.of(ClusterReply.refused("replica " + next + " was removed" + remedy));
         if (voters.size() > wanted) {
-            return Optional.of(Reply.refused("the new broker would get no vote, since " + voters.size()
+            return Optional.of(ClusterReply.refused("the new broker would get no vote, since " + voters.size()
                     + " replicas vote and cluster.replicas is " + wanted + ". Remedy: run " + removal));
         }
         if (links.card(next) == null || !life.quorum().isInStep(next, life.now())) {
-            return Optional.of(Reply.again("the new broker is not in step"));
+            return Optional.of(ClusterReply.again("the new broker is not in sync"));
         }
-        if (voters.size() < wanted) return Optional.of(Reply.again("a vote is free, and is given away first"));
+        if (voters.size() < wanted)
+            return Optional.of(ClusterReply.again("a vacant voter position is being filled first"));
         return Optional.empty();
     }
 }

@@ -44,11 +44,11 @@ public record VoterSet(List<ReplicaId> ids) {
             return Optional.of("Voters change one at a time: " + added.size() + " would come and " + removed + " go");
         }
         if (!added.stream().allMatch(isInStep)) {
-            return Optional.of("Replica " + added.get(0) + " has not caught up yet. Wait until it is in step");
+            return Optional.of("Replica " + added.get(0) + " has not caught up yet. Wait until it is in sync");
         }
         long inStep = next.ids.stream().filter(isInStep).count();
         if (inStep >= next.majority()) return Optional.empty();
-        return Optional.of("Only " + inStep + " of the " + next.size() + " voters would be in step, and "
+        return Optional.of("Only " + inStep + " of the " + next.size() + " voters would be in sync, and "
                 + next.majority() + " are needed. Start the others first");
     }
 

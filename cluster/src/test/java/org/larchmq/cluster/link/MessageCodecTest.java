@@ -138,7 +138,7 @@ class MessageCodecTest {
                 assertThat(envelope.message().epoch()).isNotNegative();
                 taken++;
             } catch (BadMessage expected) {
-                assertThat(expected).hasMessageContaining("no message");
+                assertThat(expected).hasMessageContaining("malformed message");
             }
         }
         assertThat(taken).isPositive();

@@ -118,8 +118,8 @@ class BadInputTest {
         TestMember other = first();
         other.stop();
         start(other.options.seeds(List.of(first().address())));
-        log.await("two clusters that are both called 'shop'", "each was begun with --bootstrap. Remedy: keep the one");
-        assertThat(log.count("refuses this one")).isEqualTo(1);
+        log.await("two clusters that are both called 'shop'", "Remedy: delete no data directory");
+        assertThat(log.count("rejects this broker")).isEqualTo(1);
     }
 
     @Test
@@ -186,11 +186,11 @@ class BadInputTest {
         three[1].stop();
         TestMember wrong = start(three[1].options.of(3, 1 << 20, 3_000));
         wrong.hurryUntil("it is sure", () -> log.count("LMQ506") > 0);
-        log.await("The clock of this machine is more than 500 ms away", "Remedy: synchronise the clocks");
+        log.await("Clock skew to most other brokers exceeds 500 ms", "Remedy: synchronise the clocks");
         three[0].awaitInStep(3);
         assertThat(three[0].decided("move " + wrong.id()))
                 .startsWith("refused=")
-                .contains("its clock is wrong");
+                .contains("its clock is skewed");
     }
 
     // ---- replicas that are gone
@@ -242,7 +242,7 @@ class BadInputTest {
         three[0].awaitInStep(2);
         assertThat(three[0].decided("remove " + second))
                 .startsWith("refused=")
-                .contains("no message could be confirmed: 2 of the 2 others would be needed, and 1 in step. Remedy:");
+                .contains("would lose its quorum: 2 of the 2 others would be needed, and 1 in sync. Remedy:");
     }
 
     /** What is left of its log says that it is the only voter. */
@@ -276,8 +276,8 @@ class BadInputTest {
     void aCommandThatIsNotKnownIsRefused() throws Exception {
         TestMember first = first();
         assertThat(first.answer("fly")).startsWith("refused=this broker does not know the command 'fly'");
-        assertThat(first.decided("remove 12")).startsWith("refused=a replica is named by 16 digits");
-        assertThat(first.decided("move")).startsWith("refused=no other replica is in step");
+        assertThat(first.decided("remove 12")).startsWith("refused=a replica id has 16");
+        assertThat(first.decided("move")).startsWith("refused=no other replica is in sync");
         assertThat(first.answer("")).startsWith("refused=");
     }
 

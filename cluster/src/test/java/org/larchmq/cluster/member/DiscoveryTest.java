@@ -45,7 +45,7 @@ class DiscoveryTest {
             TestMember first = members.start(Options.first(), with(broken, true));
             members.start(Options.joining(first), with(broken, false));
             first.awaitStatus("replicas=2");
-            log.await("JGroups does not work", "No suitable driver", "Remedy");
+            log.await("JGroups discovery failed", "No suitable driver", "Remedy");
         }
     }
 

@@ -293,8 +293,8 @@ class DiskTroubleTest {
         second.options.disk().delete(PROOF);
 
         TestMember whole = members.start(first.options, Extras.NONE);
-        assertThat(whole.answer("status")).contains("2 of its 3 replicas are needed, and 1 is there");
+        assertThat(whole.answer("status")).contains("2 of its 3 replicas are needed, and 1 is reachable");
         members.start(second.options.seeds(List.of(whole.address())), Extras.NONE);
-        whole.awaitStatus("If that lasts, start the replicas that are away");
+        whole.awaitStatus("If that lasts, start the replicas that are unreachable");
     }
 }

@@ -39,7 +39,7 @@ class FeatureLevelTest {
         a.awaitInStep(3);
         awaitUpgrade("cannot read feature level 2", a, b, c);
         a.stop();
-        awaitUpgrade("is away", b, c);
+        awaitUpgrade("is unreachable", b, c);
         a = members.start(a.options.on(a.options.disk(), a.port()), Extras.ofLevel(2));
         c = restart(restart(c, 1), 2);
         awaitUpgrade("done=the feature level is 2", a, b, c);

@@ -33,7 +33,7 @@ class FullSuccessorTest {
 
         drained.decided("drain");
         for (int i = 0; i < 2; i++) drained.awaitLooks();
-        assertThat(log.count("is to lead now")).isZero();
+        assertThat(log.count("Transferring leadership")).isZero();
 
         freeBytes.set(DISK_BYTES);
         TestMember.await("it leads", full::leads);

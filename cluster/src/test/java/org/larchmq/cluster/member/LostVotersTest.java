@@ -72,7 +72,7 @@ class LostVotersTest {
         TestMember recovered = recover(first);
         try (SaidInLog log = new SaidInLog()) {
             start(second, recovered);
-            log.await("LMQ515", "larchmq cluster recover", "an empty data directory");
+            log.await("LMQ515", "larchmq cluster recover", "move its data aside");
         }
     }
 

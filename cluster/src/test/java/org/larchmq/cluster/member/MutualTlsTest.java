@@ -103,7 +103,7 @@ class MutualTlsTest {
         try {
             for (int i = 0; i < 100; i++) strangers.add(new Socket("127.0.0.1", first.port()));
             assertThat(Question.ask(first.address(), "status", one).lines()).hasSize(3);
-            assertThat(log.count("has ended")).isZero();
+            assertThat(log.count("LMQ513")).isZero();
         } finally {
             for (Socket socket : strangers) socket.close();
         }

@@ -40,7 +40,7 @@ class ReplacingTest {
     @Test
     void aVoterCannotTakeASecondVote() {
         String voter = followers.get(1).id();
-        assertThat(leader.decided(replace(0, voter))).startsWith("refused=").contains("votes already", "Remedy:");
+        assertThat(leader.decided(replace(0, voter))).startsWith("refused=").contains("is already a voter", "Remedy:");
         assertThat(leader.answer("remove " + leader.id() + " " + voter)).startsWith("refused=");
         assertThat(leader.answer("status")).contains("\treplicas=3", "answers=leader");
     }
@@ -71,7 +71,7 @@ class ReplacingTest {
     @Test
     void aMalformedIdDoesNotMeanAnyReplica() {
         for (String command : List.of(replace(0, "12"), "move 12")) {
-            assertThat(leader.decided(command)).startsWith("refused=a replica is named by 16 digits");
+            assertThat(leader.decided(command)).startsWith("refused=a replica id has 16");
         }
     }
 }

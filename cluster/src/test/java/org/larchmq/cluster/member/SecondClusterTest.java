@@ -1,6 +1,7 @@
 package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,10 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.StatusCodec;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
@@ -67,6 +72,64 @@ class SecondClusterTest {
             first.awaitJoined();
             assertThat(log.count("LMQ575")).isEqualTo(1);
         }
+    }
+
+    @Test
+    void aLeftoverFlagIsReportedAndAWipedBrokerStopsOnMeetingItsCluster() throws Exception {
+        TestMember a = members.start(Options.first(), Extras.NONE);
+        TestMember b = members.start(Options.joining(a), Extras.NONE);
+        TestMember c = members.start(Options.joining(a), Extras.NONE);
+        TestMembers.settled(List.of(a, b, c));
+        a.stop();
+        members.start(a.options.on(a.options.disk(), a.port()), bootstrapping(null))
+                .close();
+        assertThat(log.count("LMQ508")).isEqualTo(1);
+
+        TestMember wiped = members.start(a.options.on(Options.first().disk(), a.port()), bootstrapping(null));
+
+        assertThatThrownBy(wiped::removal).hasMessageContaining("a second cluster named 'shop'");
+        TestMembers.leaderOf(List.of(b, c));
+        assertThat(log.count("LMQ525")).isEqualTo(1);
+    }
+
+    @Test
+    void afterTheLossOfTwoDisksTheStatusNamesRecover() {
+        TestMember a = members.start(Options.first(), Extras.NONE);
+        TestMember b = members.start(Options.joining(a), Extras.NONE);
+        TestMember c = members.start(Options.joining(a), Extras.NONE);
+        TestMembers.settled(List.of(a, b, c));
+        b.close();
+        c.close();
+        a.hurryUntil("it names recover", () -> a.answer("status").contains("larchmq cluster recover"));
+
+        members.begin(b.options.on(Options.first().disk(), b.port()), Extras.NONE);
+
+        a.awaitStatus(b.address() + " came back with an empty data directory");
+        assertThat(a.answer("status"))
+                .contains("cluster recover", "cluster replace")
+                .doesNotContain("Start the others");
+    }
+
+    /** Voters are written ID@ADDRESS, the reporting broker first. */
+    @ParameterizedTest
+    @CsvSource({
+        "wiped disk, 4@a, 2@b 1@a 3@c, '', true",
+        "two wiped disks, 4@a 5@b, 3@c 1@a 2@b, '', true",
+        "wiped at a new address, 4@d, 2@b 1@a 3@c, b, true",
+        "the established cluster, 2@b 1@a 3@c, 4@a, a, false",
+        "recovered, 5@b 1@a, 3@c 1@a 2@b, '', false",
+        "restored, 4@a 5@b 6@d, 3@c 1@a 2@b, '', false",
+        "restored elsewhere, 4@d, 3@c 1@a 2@b, '', false"
+    })
+    void onlyTheAccidentalClusterYields(String story, String own, String other, String otherLeader, boolean yields) {
+        assertThat(DuplicateClusterDetector.isDuplicate(status(own, ""), status(other, otherLeader)))
+                .as(story)
+                .isEqualTo(yields);
+    }
+
+    private static ClusterStatus status(String voters, String leader) {
+        return StatusCodec.decode("cluster=shop\tleader=" + leader + "\treplicas=" + voters.split(" ").length
+                + voters.replaceAll("(\\d)@(\\w) ?", "\nbroker=$2\trole=replica\tid=$1"));
     }
 
     private static ServerSocket listening() throws IOException {

@@ -59,9 +59,9 @@ class SettingsInLogTest {
 
     private void assertNobodyHandsOver() {
         TestMember leader = TestMembers.settled(running);
-        long handOvers = log.count("is to lead now");
+        long handOvers = log.count("Transferring leadership");
         leader.awaitLooks();
-        assertThat(log.count("is to lead now")).isEqualTo(handOvers);
+        assertThat(log.count("Transferring leadership")).isEqualTo(handOvers);
     }
 
     @Test
@@ -85,7 +85,7 @@ class SettingsInLogTest {
         strict.letAnyoneIn(false);
         log.await("LMQ576 This broker has security.anonymous=false");
         strict.awaitLooks();
-        assertThat(log.count("is to lead now")).isZero();
+        assertThat(log.count("Transferring leadership")).isZero();
     }
 
     @Test

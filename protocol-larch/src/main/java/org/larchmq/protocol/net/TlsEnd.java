@@ -14,6 +14,7 @@ import javax.net.ssl.SSLEngine;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
 import org.larchmq.tls.CurrentTls;
+import org.larchmq.tls.RenewalCheck;
 import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
@@ -121,6 +122,10 @@ public final class TlsEnd implements AutoCloseable {
     /** Returns whether a handshake may begin now; see {@link HandshakePace#mayBegin}. */
     boolean mayBegin(InetAddress address, Runnable later) {
         return !pacesHandshakes || pace.mayBegin(address, later);
+    }
+
+    public void checkRenewalsWith(RenewalCheck check) {
+        files.checkRenewalsWith(check);
     }
 
     HandshakePace pace() {

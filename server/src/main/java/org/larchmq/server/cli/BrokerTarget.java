@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
+import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Option;
 
 /** The running broker that a command asks: by its data directory, as its owner, or by a context, as a user. */
@@ -31,7 +32,7 @@ final class BrokerTarget {
         DataOption.checkNoFile(directory);
         boolean isServed = RunningBroker.read(directory)
                 .filter(broker -> !broker.adminUrl().isEmpty())
-                .flatMap(RunningBroker::process)
+                .filter(broker -> isLocked(directory))
                 .isPresent();
         return isServed ? Optional.empty() : Optional.of(directory);
     }
@@ -56,10 +57,21 @@ final class BrokerTarget {
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.NOT_RUNNING,
                         "no broker is running on " + directory + ". Remedy: start one, or correct --data"));
-        if (broker.process().isPresent()) return broker;
+        if (isLocked(directory)) return broker;
+        if (broker.process().isPresent()) {
+            throw new CommandException(
+                    ExitCodes.NOT_RUNNING,
+                    "no broker is running on " + directory + "; process " + broker.pid()
+                            + " does not hold its lock, so it is probably a copy. Remedy: correct --data");
+        }
         throw new CommandException(
                 ExitCodes.NOT_RUNNING,
                 "no broker is running on %s; the last one, process %d, ended without an orderly stop"
                         .formatted(directory, broker.pid()));
+    }
+
+    /** Whether a process holds the directory's lock. Unlike a process id, the lock is visible across PID namespaces and never copied. */
+    static boolean isLocked(Path directory) {
+        return NioDisk.readOnly(directory).isLocked("lock");
     }
 }

@@ -3,7 +3,13 @@ package org.larchmq.server.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.larchmq.cluster.status.ClusterRequest;
+import org.larchmq.cluster.status.ClusterRequest.Action;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaState;
+import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.server.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,15 +56,14 @@ final class ClusterCommands {
     @Command(
             name = "move",
             description = {
-                "Have another broker lead. Clients go there by themselves, after a pause of some tenths of a second;"
-                        + " non-persistent messages go with them."
+                "Transfer leadership to another broker. Clients with a failover URL reconnect after a short pause."
             },
             mixinStandardHelpOptions = true)
     static final class Move extends Change {
         @Option(
                 names = "--to",
                 paramLabel = "HOST:PORT|ID",
-                description = "The broker that is to lead; any that is in step if not given.")
+                description = "The new leader; any in-sync voter if not given.")
         private String to;
 
         private String leader;
@@ -66,78 +71,78 @@ final class ClusterCommands {
 
         @Override
         Map<String, Object> change(int timeoutSeconds) throws IOException, InterruptedException {
-            ClusterReport before = target.serving();
-            String id = to == null ? "" : before.one(to).get("id");
-            boolean isThere = before.broker(id).filter(ClusterCommands::leads).isPresent();
+            ClusterStatus before = target.serving();
+            String id = to == null ? "" : ReplicaLookup.one(before, to).id();
+            boolean isThere = before.broker(id).filter(ReplicaStatus::isLeader).isPresent();
             leader = before.leader();
-            if (isThere) return Json.of("summary", "The broker at " + leader + " leads already.", "leader", leader);
-            String remedy = "'larchmq cluster status' tells who leads";
+            if (isThere)
+                return Json.of("summary", "The broker at " + leader + " is already the leader.", "leader", leader);
+            String remedy = "check 'larchmq cluster status'";
             ClusterTarget.await(timeoutSeconds, remedy, () -> missing(before.leader(), id));
-            return Json.of("summary", "The broker at " + leader + " leads now.", "leader", leader);
+            return Json.of("summary", "The broker at " + leader + " is now the leader.", "leader", leader);
         }
 
         /** Asks each leader that is not the wanted one to hand over: an election may bring back the old one. */
         private String missing(String oldLeader, String id) throws IOException {
-            ClusterReport now = target.report();
-            if (!now.isServing()) return "no other broker leads yet";
+            ClusterStatus now = target.report();
+            if (!now.hasLeader()) return "no new leader is elected yet";
             leader = now.leader();
             boolean isWanted = id.isEmpty()
                     ? !leader.equals(oldLeader)
-                    : now.broker(id).filter(ClusterCommands::leads).isPresent();
+                    : now.broker(id).filter(ReplicaStatus::isLeader).isPresent();
             if (isWanted) return "";
             // a leader that was elected in place of the wanted one may serve before that one has followed it
-            boolean isBehind = !now.broker(id).map(ClusterReport::isInStep).orElse(true);
-            if (askedEpoch >= 0 && isBehind) return "the broker " + to + " is not in step";
-            if (now.number("epoch") != askedEpoch) {
-                String missing = target.command(leader, ("move " + id).strip());
+            boolean isBehind = !now.broker(id).map(ReplicaStatus::isInSync).orElse(true);
+            if (askedEpoch >= 0 && isBehind) return "the broker " + to + " is not in sync";
+            if (now.epoch() != askedEpoch) {
+                String missing = target.command(leader, new ClusterRequest(Action.MOVE, id, ""));
                 if (!missing.isEmpty()) return missing;
-                askedEpoch = now.number("epoch");
+                askedEpoch = now.epoch();
             }
-            return "the broker at " + leader + " still leads";
+            return "the broker at " + leader + " is still the leader";
         }
     }
 
     @Command(
             name = "upgrade",
             description = {
-                "Raise the feature level after all brokers were restarted with a new version, so that its new features can be used.",
-                "Until then each broker can go back to the old version; afterwards none can."
+                "Finish a rolling upgrade: raise the feature level to enable the features of the new version.",
+                "Brokers can be rolled back to the old version only before this step."
             },
             mixinStandardHelpOptions = true)
     static final class Upgrade extends Change {
         @Override
         Map<String, Object> change(int timeoutSeconds) throws IOException, InterruptedException {
-            ClusterTarget.await(timeoutSeconds, "repeat the command", () -> target.leader("upgrade"));
-            int level = target.report().number("featureLevel");
-            String summary = "The cluster has feature level " + level + ", the highest that its brokers know.";
+            ClusterTarget.await(
+                    timeoutSeconds, "repeat the command", () -> target.leader(ClusterRequest.of(Action.UPGRADE)));
+            int level = target.report()
+                    .log()
+                    .map(ClusterStatus.LogState::featureLevel)
+                    .orElse(0);
+            String summary = "The cluster has feature level " + level + ", the highest that its brokers support.";
             return Json.of("summary", summary, "featureLevel", level);
         }
-    }
-
-    private static boolean leads(Map<String, String> broker) {
-        return "leader".equals(broker.get("role"));
     }
 
     @Command(
             name = "drain",
             description = {
-                "Prepare the broker that --data or --seed names for its stop: it hands over, and leads only while no other"
-                        + " broker can. Returns when it may be stopped.",
-                "A restart of that broker takes it back, and so does --end."
+                "Prepare a broker for shutdown: transfer its leadership and keep it from leading while another broker can.",
+                "Returns when it is safe to stop. A restart or --end cancels the drain."
             },
             mixinStandardHelpOptions = true)
     static final class Drain extends Change {
-        @Option(names = "--end", description = "Let it lead again.")
+        @Option(names = "--end", description = "Make the broker eligible for leadership again.")
         private boolean end;
 
         @Override
         Map<String, Object> change(int timeoutSeconds) throws IOException, InterruptedException {
             String address = target.address();
-            target.command(address, end ? "drain end" : "drain");
-            if (end) return done(address, "may lead again");
-            String remedy = "start the other brokers; or take it back with --end";
+            target.command(address, ClusterRequest.of(end ? Action.END_DRAIN : Action.DRAIN));
+            if (end) return done(address, "is eligible for leadership again");
+            String remedy = "start the other brokers, or cancel with --end";
             ClusterTarget.await(timeoutSeconds, remedy, () -> needed(address));
-            return done(address, "leads no more, and may be stopped");
+            return done(address, "is drained and safe to stop");
         }
 
         private Map<String, Object> done(String address, String how) {
@@ -146,44 +151,40 @@ final class ClusterCommands {
         }
 
         private String needed(String address) throws IOException {
-            ClusterReport report = target.report();
-            if (!report.isServing()) return report.cluster().getOrDefault("problem", "nobody leads");
-            if (report.leader().equals(address)) return "the broker at " + address + " still leads";
-            String id = report.named(address).stream()
-                    .filter(broker -> !"away".equals(broker.get("state")))
-                    .map(broker -> broker.get("id"))
-                    .findFirst()
-                    .orElse("");
-            boolean isUnknown = report.broker(id)
-                    .filter(broker -> "false".equals(broker.get("drained")))
-                    .isPresent();
-            if (isUnknown) return "the leader has not heard yet that the broker at " + address + " is drained";
-            if (report.stayingWithout(id) >= report.number("majority")) return "";
-            return "without the broker at %s, %d replicas are in step and not drained, and %d are needed"
-                    .formatted(address, report.stayingWithout(id), report.number("majority"));
+            ClusterStatus report = target.report();
+            if (!report.hasLeader()) return report.problem();
+            if (report.leader().equals(address)) return "the broker at " + address + " is still the leader";
+            boolean isUnknown = ReplicaLookup.matching(report, address).stream()
+                    .anyMatch(broker -> broker.heartbeat().isPresent() && !broker.isDrained());
+            if (isUnknown) return "the leader does not know yet that the broker at " + address + " is drained";
+            long staying = report.countVoters(voter ->
+                    voter.isInSync() && !voter.isDrained() && !voter.address().equals(address));
+            if (staying >= report.majority()) return "";
+            return "without the broker at %s, %d replicas are in sync and not drained, and the quorum needs %d"
+                    .formatted(address, staying, report.majority());
         }
     }
 
     @Command(
             name = "remove",
             description = {
-                "Take a broker out of the cluster for good: it stops, and does not come back with its data.",
-                "Refused when the others could not confirm messages without it."
+                "Permanently remove a broker from the cluster. It shuts down and cannot rejoin with its data.",
+                "Refused if the remaining replicas would have no quorum."
             },
             mixinStandardHelpOptions = true)
     static final class Remove extends Change {
         @Parameters(
                 paramLabel = "HOST:PORT|ID",
-                description = "The broker, as 'larchmq cluster nodes' shows it; also one that is gone.")
+                description = "The broker, as 'larchmq cluster nodes' shows it. It may be unreachable.")
         private String whom;
 
         @Override
         Map<String, Object> change(int timeoutSeconds) throws IOException, InterruptedException {
-            String id = target.serving().one(whom).get("id");
-            remove(target, id, timeoutSeconds);
-            ClusterReport left = target.report();
-            int replicas = left.number("replicas");
-            int wanted = left.number("wanted");
+            String id = ReplicaLookup.one(target.serving(), whom).id();
+            remove(target, id, "", timeoutSeconds);
+            ClusterStatus left = target.report();
+            int replicas = left.voters();
+            int wanted = left.wantedVoters();
             String summary = "The broker " + whom + " is removed."
                     + (replicas >= wanted
                             ? ""
@@ -193,69 +194,69 @@ final class ClusterCommands {
         }
     }
 
-    private static void remove(ClusterTarget target, String idAndNext, int timeoutSeconds) throws InterruptedException {
+    private static void remove(ClusterTarget target, String id, String replacement, int timeoutSeconds)
+            throws InterruptedException {
         String remedy = "repeat the command if 'larchmq cluster nodes' still lists that replica";
-        ClusterTarget.await(timeoutSeconds, remedy, () -> target.leader("remove " + idAndNext));
+        ClusterTarget.await(
+                timeoutSeconds, remedy, () -> target.leader(new ClusterRequest(Action.REMOVE, id, replacement)));
     }
 
     @Command(
             name = "replace",
             description = {
-                "Have a new broker vote in the place of one whose disk is lost. The new one was started with an empty data"
-                        + " directory and --seed, at the same address or another one.",
-                "Waits until it has copied the log."
+                "Replace a replica whose disk is lost. First start the new broker with an empty data directory and --seed.",
+                "Waits until it is in sync, then makes it a voter."
             },
             mixinStandardHelpOptions = true)
     static final class Replace extends Change {
-        @Parameters(index = "0", paramLabel = "OLD", description = "HOST:PORT or id of the one that is gone.")
+        @Parameters(index = "0", paramLabel = "OLD", description = "HOST:PORT or id of the lost replica.")
         private String old;
 
         @Parameters(
                 index = "1",
                 arity = "0..1",
                 paramLabel = "NEW",
-                description = "HOST:PORT or id of the new one; if not given, the one at the address of OLD.")
+                description = "HOST:PORT or id of the new replica; if not given, the one at the address of OLD.")
         private String by;
 
         @Override
         Map<String, Object> change(int timeoutSeconds) throws IOException, InterruptedException {
-            ClusterReport before = target.serving();
-            String oldId = ClusterReport.one(
-                            old,
-                            before.named(old).stream()
-                                    .filter(ClusterReport::votes)
-                                    .toList())
-                    .get("id");
-            Map<String, String> next = next(before, oldId);
-            String id = next.get("id");
-            String remedy = "repeat the command; 'larchmq cluster nodes' tells how far the new broker is behind";
+            ClusterStatus before = target.serving();
+            List<ReplicaStatus> voters = ReplicaLookup.matching(before, old).stream()
+                    .filter(ReplicaStatus::isVoter)
+                    .toList();
+            String oldId = ReplicaLookup.one(voters, old).id();
+            ReplicaStatus next = next(before, oldId);
+            String id = next.id();
+            String remedy = "repeat the command; 'larchmq cluster nodes' shows the new broker's lag";
             // the leader refuses a voter, in step or not
-            if (!ClusterReport.votes(next)) ClusterTarget.await(timeoutSeconds, remedy, () -> missing(id, false));
-            remove(target, oldId + " " + id, timeoutSeconds);
-            String wait = "wait; the old replica is removed, and the new one votes as soon as it is in step";
+            if (!next.isVoter()) ClusterTarget.await(timeoutSeconds, remedy, () -> missing(id, false));
+            remove(target, oldId, id, timeoutSeconds);
+            String wait = "wait; the old replica is removed, and the new one votes as soon as it is in sync";
             ClusterTarget.await(timeoutSeconds, wait, () -> missing(id, true));
-            String summary = "The broker at " + next.get("broker") + " votes in the place of " + old + ".";
-            return Json.of("summary", summary, "removedId", oldId, "id", id, "broker", next.get("broker"));
+            String summary = "The broker at " + next.address() + " has replaced " + old + " as a voter.";
+            return Json.of("summary", summary, "removedId", oldId, "id", id, "broker", next.address());
         }
 
-        private Map<String, String> next(ClusterReport report, String oldId) {
-            String address = report.broker(oldId).orElseThrow().get("broker");
-            List<Map<String, String>> found = report.named(by == null ? address : by).stream()
-                    .filter(broker -> !broker.get("id").equals(oldId))
+        private ReplicaStatus next(ClusterStatus report, String oldId) {
+            String address = report.broker(oldId).orElseThrow().address();
+            List<ReplicaStatus> found = ReplicaLookup.matching(report, by == null ? address : by).stream()
+                    .filter(broker -> !broker.id().equals(oldId))
                     .toList();
-            boolean isUnknown = by != null && report.named(by).isEmpty();
-            if (isUnknown || !found.isEmpty()) return ClusterReport.one(by == null ? address : by, found);
+            boolean isUnknown = by != null && ReplicaLookup.matching(report, by).isEmpty();
+            if (isUnknown || !found.isEmpty()) return ReplicaLookup.one(found, by == null ? address : by);
             throw new CommandException(
                     ExitCodes.NOT_FOUND,
-                    "no new broker is there at %s. Remedy: start it there with an empty data directory and --seed %s, or name"
+                    "no new broker is running at %s. Remedy: start it there with an empty data directory and --seed %s, or name"
                                     .formatted(address, report.leader())
-                            + " another broker that is to take its place");
+                            + " another broker as the replacement");
         }
 
         private String missing(String id, boolean votes) throws IOException {
-            Map<String, String> broker = target.report().broker(id).orElse(Map.of("state", "away"));
-            if (!ClusterReport.isInStep(broker)) return "the new broker is " + broker.get("state");
-            return votes && !ClusterReport.votes(broker) ? "the new broker does not vote yet" : "";
+            Optional<ReplicaStatus> broker = target.report().broker(id);
+            ReplicaState state = broker.map(ReplicaStatus::state).orElse(ReplicaState.UNREACHABLE);
+            if (state != ReplicaState.IN_SYNC) return "the new broker is " + state.label();
+            return votes && !broker.orElseThrow().isVoter() ? "the new broker is not a voter yet" : "";
         }
     }
 }

@@ -3,7 +3,12 @@ package org.larchmq.server.cli;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.cluster.status.ReplicaStatus.Heartbeat;
+import org.larchmq.cluster.status.ReplicaStatus.ProcessInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,8 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "nodes",
         description = {
-            "List the brokers of a cluster with their ids, how far each one is behind the leader, the room that its disk"
-                    + " has, and by how much its clock is ahead of the leader's."
+            "List the brokers of a cluster with their replica ids, replication lag, free disk space and clock skew."
         },
         mixinStandardHelpOptions = true)
 final class ClusterNodesCommand implements Callable<Integer> {
@@ -30,30 +34,33 @@ final class ClusterNodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        ClusterReport report = target.report();
+        ClusterStatus report = target.report();
         String table = Tables.table(
                 report.brokers().stream().map(ClusterNodesCommand::row).toList());
-        output.print(spec.commandLine().getOut(), table, report.brokersAsJson("") + "\n");
+        output.print(spec.commandLine().getOut(), table, new ClusterReport(report).brokersAsJson("") + "\n");
         return ExitCodes.OK;
     }
 
-    private static Map<String, String> row(Map<String, String> broker) {
+    private static Map<String, String> row(ReplicaStatus broker) {
+        Optional<Heartbeat> heartbeat = broker.heartbeat();
         Map<String, String> row = new LinkedHashMap<>();
-        row.put("id", broker.getOrDefault("id", UNKNOWN));
-        row.put("broker", broker.getOrDefault("broker", UNKNOWN));
-        row.put("role", broker.getOrDefault("role", UNKNOWN));
-        row.put("state", broker.getOrDefault("state", UNKNOWN));
-        row.put("behind", size(broker.get("behindBytes")));
-        row.put("free", size(broker.get("freeBytes")));
-        String aheadMillis = broker.get("clockAheadMillis");
-        row.put("clock", aheadMillis == null ? UNKNOWN : "%+d ms".formatted(Long.parseLong(aheadMillis)));
-        row.put("version", broker.getOrDefault("version", UNKNOWN));
+        row.put("id", broker.id());
+        row.put("broker", broker.address());
+        row.put("role", broker.role().wireValue());
+        row.put("state", broker.state().label());
+        row.put("lag", size(heartbeat.flatMap(Heartbeat::lagBytes).orElse(-1L)));
+        row.put("free", size(heartbeat.map(Heartbeat::freeBytes).orElse(-1L)));
+        row.put(
+                "clock",
+                heartbeat
+                        .map(last -> "%+d ms".formatted(last.clockAheadMillis()))
+                        .orElse(UNKNOWN));
+        row.put("version", broker.process().map(ProcessInfo::version).orElse(UNKNOWN));
         return row;
     }
 
-    private static String size(String bytes) {
-        if (bytes == null || bytes.startsWith("-")) return UNKNOWN;
-        long left = Long.parseLong(bytes);
+    private static String size(long left) {
+        if (left < 0) return UNKNOWN;
         if (left < 1 << 10) return left + " B";
         if (left < 1 << 20) return (left >> 10) + " KiB";
         return left < 1 << 30 ? (left >> 20) + " MiB" : (left >> 30) + " GiB";

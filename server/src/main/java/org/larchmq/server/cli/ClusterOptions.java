@@ -14,20 +14,20 @@ final class ClusterOptions {
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "Be a broker of this cluster; short for --set cluster.name=NAME.")
+            description = "Run as a member of this cluster; short for --set cluster.name=NAME.")
     private String name;
 
     @Option(
             names = "--bootstrap",
-            description =
-                    "Make the cluster, as its first broker. To be given once; the messages of a broker that stood alone"
-                            + " stay.")
+            description = "Create the cluster, keeping a standalone broker's messages. Use it once, on the first"
+                    + " broker. Ignored if the data directory or a seed already belongs to a cluster.")
     private boolean bootstrap;
 
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
-            description = "Join the cluster of this broker, whose log names the address; may be repeated.")
+            description = "The cluster port of another broker; may be repeated. List all brokers, also with"
+                    + " --bootstrap.")
     private List<String> seeds = List.of();
 
     List<Given> settings() {
@@ -44,12 +44,6 @@ final class ClusterOptions {
             throw new CommandException(
                     ExitCodes.USAGE,
                     "--bootstrap and --seed are for a broker of a cluster. Remedy: add --cluster NAME");
-        }
-        if (bootstrap && !seeds.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.USAGE,
-                    "--bootstrap makes a new cluster, and --seed joins one that is there. Remedy: give --bootstrap to the"
-                            + " first broker only, and --seed to each other one");
         }
         return cluster;
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "ready",
-        description = "Exit with 0 when the broker that --data or --seed names is in step; for scripts and probes.",
+        description = "Exit with 0 if the broker is in sync with the leader; for scripts and probes.",
         mixinStandardHelpOptions = true)
 final class ClusterReadyCommand implements Callable<Integer> {
     @Spec
@@ -23,7 +23,7 @@ final class ClusterReadyCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = "--voting", description = "Also require that the broker votes, and so counts for the majority.")
+    @Option(names = "--voting", description = "Also require that the broker is a voter in the quorum.")
     private boolean mustVote;
 
     @Override
@@ -31,7 +31,7 @@ final class ClusterReadyCommand implements Callable<Integer> {
         if (mustVote) target.checkVoting();
         else target.checkInStep();
         String address = target.address();
-        String summary = "The broker at " + address + " is in step.";
+        String summary = "The broker at " + address + " is in sync.";
         output.printDone(spec.commandLine().getOut(), Json.of("summary", summary, "broker", address, "inStep", true));
         return ExitCodes.OK;
     }

@@ -11,9 +11,11 @@ import java.util.stream.Collectors;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.CannotJoin;
+import org.larchmq.cluster.member.Directory;
 import org.larchmq.cluster.member.Survivor;
 import org.larchmq.cluster.member.Survivor.Findings;
 import org.larchmq.cluster.member.Survivor.Other;
+import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.server.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,9 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Go on with one replica when the majority of a cluster is gone for good. Its broker has to be stopped.",
-            "Says what the replica has and what may be missing, and changes nothing without --accept-loss. The other replicas"
-                    + " are refused when they come back."
+            "Rebuild a cluster from one stopped replica after the permanent loss of its quorum.",
+            "Reports what the replica has and what may be lost. Changes nothing without --accept-loss."
+                    + " The other replicas cannot rejoin with their old data."
         },
         mixinStandardHelpOptions = true)
 final class ClusterRecoverCommand implements Callable<Integer> {
@@ -44,7 +46,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-loss",
-            description = "Make a new cluster of this replica alone, and give up what only the others had.")
+            description = "Form a new cluster from this replica, and discard entries that only the others had.")
     private boolean acceptLoss;
 
     @Override
@@ -66,9 +68,9 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                                 + " lost, repeat this command with --accept-loss");
             }
             survivor.makeCluster();
-            String summary =
-                    "This replica is a cluster of its own now, with the log up to %,d.".formatted(findings.endOffset())
-                            + " Start its broker as before, and each other one with an empty data directory and --seed.";
+            String summary = "This replica is now a new single-node cluster, with the log up to %,d."
+                            .formatted(findings.endOffset())
+                    + " Start its broker as before, and each other one with an empty data directory and --seed.";
             output.printDone(out, fields(summary, findings));
             return ExitCodes.OK;
         } catch (CannotJoin e) {
@@ -78,25 +80,26 @@ final class ClusterRecoverCommand implements Callable<Integer> {
 
     /** Asks a broker that should be gone. */
     private void checkNotNeeded(Other other, Findings findings) {
-        ClusterReport report;
+        ClusterStatus report;
         try {
-            report = ClusterTarget.of(data.existing()).report(other.address());
+            var transport = new ClusterPortTransport(other.address(), Directory.tlsOf(data.existing()));
+            report = ClusterTarget.over(transport).report();
         } catch (IOException | CommandException e) {
             return; // it is gone, or as good as that
         }
-        if (report.isServing()) {
+        if (report.hasLeader()) {
             throw new CommandException(
                     ExitCodes.FAILED,
                     "the cluster has a leader, at " + report.leader()
-                            + ", and loses nothing. Remedy: start this broker as before, without 'recover'");
+                            + ", and needs no recovery. Remedy: start this broker as before, without 'recover'");
         }
-        int epoch = report.number("logEpoch");
-        long end = Long.parseLong(report.cluster().getOrDefault("logEnd", "0"));
+        int epoch = report.log().map(ClusterStatus.LogState::epoch).orElse(0);
+        long end = report.log().map(ClusterStatus.LogState::endOffset).orElse(0L);
         boolean hasMore = epoch > findings.epoch() || epoch == findings.epoch() && end > findings.endOffset();
         if (!hasMore) return;
         throw new CommandException(
                 ExitCodes.FAILED,
-                "the broker at %s has more of the log, up to %,d in epoch %d. Remedy: stop that one, and recover with its data"
+                "the broker at %s has a longer log, up to %,d in epoch %d. Remedy: stop that one, and recover with its data"
                         .formatted(other.address(), end, epoch));
     }
 
@@ -123,8 +126,8 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                 : "Its last entry was written at " + Instant.ofEpochMilli(findings.lastMillis()) + ".";
         return """
                 Replica %s has the log up to %,d, in epoch %d. %s
-                Up to %,d it knew that a majority had the same.
-                What %s confirmed beyond %,d is missing: such messages are lost, and what was acknowledged there comes again.
+                Its last known commit offset is %,d.
+                Entries that %s committed beyond %,d are missing: messages sent there are lost, and those acknowledged there are redelivered.
                 %s""".formatted(
                         findings.replica(),
                         findings.endOffset(),
@@ -135,7 +138,7 @@ final class ClusterRecoverCommand implements Callable<Integer> {
                         findings.endOffset(),
                         findings.isIncomplete()
                                 ? "This replica was still copying the log, or has lost a part of it: look for a better one first.\n"
-                                        + "With --accept-loss, whatever its files hold after the end named above is cut.\n"
+                                        + "With --accept-loss, its log is truncated at the offset above.\n"
                                 : "");
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the brokers of a cluster: who leads, who is in step, and which may be stopped.",
+            "Show the leader, which replicas are in sync, and which brokers are safe to stop.",
             "Exit code 0 when the cluster serves clients, 1 when it does not."
         },
         mixinStandardHelpOptions = true)
@@ -27,8 +27,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        ClusterReport report = target.report();
+        ClusterReport report = new ClusterReport(target.report());
         output.print(spec.commandLine().getOut(), report.text(), report.json());
-        return report.isServing() ? ExitCodes.OK : ExitCodes.FAILED;
+        return report.status().hasLeader() ? ExitCodes.OK : ExitCodes.FAILED;
     }
 }

@@ -1,15 +1,18 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.member.Directory;
-import org.larchmq.server.monitor.ClusterView;
+import org.larchmq.cluster.status.ClusterReply;
+import org.larchmq.cluster.status.ClusterRequest;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.process.RunningBroker;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
 import picocli.CommandLine.ArgGroup;
@@ -19,23 +22,28 @@ import picocli.CommandLine.Option;
 final class ClusterTarget {
     private static final int PAUSE_MILLIS = 50;
 
-    @ArgGroup(multiplicity = "1")
-    private Choice choice;
+    @ArgGroup
+    private Choice choice = new Choice();
 
     @ArgGroup(exclusive = false)
     private Certificate certificate;
 
     private List<String> others = List.of();
+    private ClusterTransport transport; // null until it is needed
 
     private static final class Choice {
-        @Option(names = "--data", paramLabel = "DIR", description = "The data directory of one of its brokers.")
+        @Option(names = "--data", paramLabel = "DIR", description = "The data directory of a broker on this machine.")
         private Path directory;
 
-        @Option(
-                names = "--seed",
-                paramLabel = "HOST:PORT",
-                description = "Where one of its brokers is reached by the others.")
+        @Option(names = "--seed", paramLabel = "HOST:PORT", description = "The cluster port of any broker.")
         private String seed;
+
+        @Option(
+                names = "--context",
+                paramLabel = "NAME",
+                description =
+                        "A broker from 'larchmq context list'; needs the role admin. The current one if not given.")
+        private String context;
     }
 
     private static final class Certificate {
@@ -43,8 +51,7 @@ final class ClusterTarget {
                 names = "--certificate",
                 paramLabel = "FILE",
                 required = true,
-                description =
-                        "A certificate that the brokers accept as a member's; with --data the broker's own if not given.")
+                description = "A cluster member's certificate. With --data, the broker's own if not given.")
         private Path file;
 
         @Option(names = "--key", paramLabel = "FILE", description = "Its private key.")
@@ -57,16 +64,50 @@ final class ClusterTarget {
                 names = "--trust",
                 paramLabel = "FILE",
                 required = true,
-                description = "What signs the certificates of the brokers.")
+                description = "The CA certificates that sign the brokers' certificates.")
         private Path trust;
     }
 
     /** Returns the cluster of the broker that has a data directory. */
     static ClusterTarget of(Path directory) {
         ClusterTarget target = new ClusterTarget();
-        target.choice = new Choice();
+
         target.choice.directory = directory;
         return target;
+    }
+
+    static ClusterTarget over(ClusterTransport transport) {
+        ClusterTarget target = new ClusterTarget();
+        target.transport = transport;
+        return target;
+    }
+
+    private ClusterTransport transport() throws IOException {
+        if (transport != null) return transport;
+        if (choice.seed != null) transport = new ClusterPortTransport(choice.seed, tls());
+        else if (choice.directory != null) transport = local(choice.directory);
+        else if (certificate == null)
+            transport = ClusterHttpTransport.connect(Contexts.load().client(choice.context));
+        else throw new CommandException(ExitCodes.USAGE, "--certificate and --trust need --seed or --data");
+        return transport;
+    }
+
+    /** Falls back to the HTTP API if TLS fails: the certificate's files may hold a renewal that the broker has rejected. */
+    private ClusterTransport local(Path directory) throws IOException {
+        var port = new ClusterPortTransport(addressIn(directory), tls());
+        RunningBroker broker = BrokerTarget.in(directory);
+        if (port.tls() == null || certificate != null || broker.adminUrl().isEmpty()) return port;
+        try {
+            port.status(port.address());
+            return port;
+        } catch (IOException e) {
+            try {
+                return ClusterHttpTransport.connect(AdminClient.of(broker));
+            } catch (IOException | AdminException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+                throw e;
+            }
+        }
     }
 
     private TlsFiles tls() throws IOException {
@@ -80,7 +121,7 @@ final class ClusterTarget {
      *
      * @throws CommandException unless the leader says that the named broker has what is committed
      */
-    ClusterReport checkInStep() throws IOException {
+    ClusterStatus checkInStep() throws IOException {
         String address = address();
         return checkInStep(address, idAt(address));
     }
@@ -89,24 +130,24 @@ final class ClusterTarget {
     void checkVoting() throws IOException {
         String address = address();
         String id = idAt(address);
-        if (checkInStep(address, id).broker(id).filter(ClusterReport::votes).isPresent()) return;
+        if (checkInStep(address, id).broker(id).filter(ReplicaStatus::isVoter).isPresent()) return;
         throw new CommandException(
                 ExitCodes.FAILED,
-                "the broker at " + address + " is in step, but does not vote. Remedy: if it takes the place of a"
+                "the broker at " + address + " is in sync, but does not vote. Remedy: if it replaces a"
                         + " replica whose disk is lost, run 'larchmq cluster replace'");
     }
 
-    private String idAt(String address) throws IOException {
-        return status(address).brokers().get(0).get("id"); // a broker names itself first
+    String idAt(String address) throws IOException {
+        return transport().status(address).self().id();
     }
 
-    private ClusterReport checkInStep(String address, String id) throws IOException {
-        ClusterReport report = report(address);
-        if (report.broker(id).filter(ClusterReport::isInStep).isPresent()) return report;
+    private ClusterStatus checkInStep(String address, String id) throws IOException {
+        ClusterStatus report = report(address);
+        if (report.broker(id).filter(ReplicaStatus::isInSync).isPresent()) return report;
         throw new CommandException(
                 ExitCodes.FAILED,
                 "the broker at " + address
-                        + " is not in step with a leader. Remedy: wait; 'larchmq cluster status' tells what is missing");
+                        + " is not in sync with a leader. Remedy: wait, or see 'larchmq cluster status'");
     }
 
     /** Something that is asked again until it holds. */
@@ -117,7 +158,7 @@ final class ClusterTarget {
 
     /** Where the named broker is reached. */
     String address() throws IOException {
-        return choice.seed != null ? choice.seed : addressIn(choice.directory);
+        return transport().address();
     }
 
     private static String addressIn(Path directory) throws IOException {
@@ -125,23 +166,23 @@ final class ClusterTarget {
         if (hasStarted || Files.exists(directory.resolve(Directory.ADDRESS))) return addressOf(directory);
         throw new CommandException(
                 ExitCodes.FAILED,
-                "the broker on " + directory + " is starting, and belongs to no cluster yet. Remedy: wait; its log"
-                        + " tells what is missing");
+                "the broker on " + directory
+                        + " is starting, and belongs to no cluster yet. Remedy: wait, or check its log");
     }
 
     /** @throws CommandException when the broker of the directory belongs to no cluster */
-    static String addressOf(Path directory) throws IOException {
+    private static String addressOf(Path directory) throws IOException {
         Path file = directory.resolve(Directory.ADDRESS);
         if (Files.exists(file)) return Files.readString(file).strip();
         throw new CommandException(
-                ExitCodes.FAILED, "the broker on " + directory + " stands alone. 'larchmq status' tells how it is");
+                ExitCodes.FAILED, "the broker on " + directory + " is standalone. Remedy: use 'larchmq status'");
     }
 
     /**
      * How the cluster is, as its leader says; without one, as the named broker does. When that one has gone since it was asked
      * first, as after its own removal, the others are asked.
      */
-    ClusterReport report() throws IOException {
+    ClusterStatus report() throws IOException {
         try {
             return remembered(report(address()));
         } catch (IOException | CommandException e) {
@@ -156,52 +197,30 @@ final class ClusterTarget {
         }
     }
 
-    private ClusterReport remembered(ClusterReport report) {
+    private ClusterStatus remembered(ClusterStatus report) {
         others = report.brokers().stream()
-                .map(broker -> broker.getOrDefault("broker", ""))
+                .map(ReplicaStatus::address)
                 .filter(address -> !address.isEmpty())
                 .toList();
         return report;
     }
 
-    ClusterReport report(String address) throws IOException {
-        ClusterReport answer = status(address);
-        boolean isLeaders =
-                answer.leader().isEmpty() || "leader".equals(answer.cluster().get("answers"));
-        if (isLeaders) return answer;
+    private ClusterStatus report(String address) throws IOException {
+        ClusterStatus answer = transport().status(address);
+        if (!answer.hasLeader() || answer.fromLeader()) return answer;
         try {
-            return status(answer.leader());
-        } catch (IOException | CommandException e) {
+            return transport().status(answer.leader());
+        } catch (IOException | CommandException | AdminException e) {
             return answer; // better than none
         }
     }
 
     /** @throws CommandException when no client is served, so that nothing can be changed */
-    ClusterReport serving() throws IOException {
-        ClusterReport report = report();
-        if (report.isServing()) return report;
+    ClusterStatus serving() throws IOException {
+        ClusterStatus report = report();
+        if (report.hasLeader()) return report;
         throw new CommandException(
-                ExitCodes.FAILED,
-                "nothing can be changed while nobody leads: " + report.cluster().getOrDefault("problem", ""));
-    }
-
-    private ClusterReport status(String address) throws IOException {
-        List<Map<String, String>> rows = ClusterView.rows(ask(address, "status"));
-        if (rows.isEmpty()) throw new IOException("the broker at " + address + " does not know its cluster");
-        return new ClusterReport(rows.get(0), List.copyOf(rows.subList(1, rows.size())));
-    }
-
-    private String ask(String address, String question) throws IOException {
-        try {
-            return Question.ask(address, question, tls());
-        } catch (ConnectException e) {
-            throw new CommandException(
-                    ExitCodes.NOT_RUNNING,
-                    "no broker of a cluster listens at " + address + ". Remedy: ask another one",
-                    e);
-        } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCodes.USAGE, "--seed " + e.getMessage() + "; it is '" + address + "'", e);
-        }
+                ExitCodes.FAILED, "the cluster cannot be changed without a leader: " + report.problem());
     }
 
     /**
@@ -210,19 +229,19 @@ final class ClusterTarget {
      * @return what keeps it from being done yet; empty when it is
      * @throws CommandException when it is refused
      */
-    String command(String address, String command) throws IOException {
-        Map<String, String> reply = ClusterView.rows(ask(address, command)).stream()
-                .findFirst()
-                .orElse(Map.of("refused", "the broker at " + address + " has another version"));
-        if (reply.containsKey("refused")) throw new CommandException(ExitCodes.FAILED, reply.get("refused"));
-        return reply.getOrDefault("again", "");
+    String command(String address, ClusterRequest request) throws IOException {
+        ClusterReply reply = transport().send(address, request);
+        return switch (reply.kind()) {
+            case DONE -> "";
+            case AGAIN -> reply.text();
+            case REFUSED -> throw new CommandException(ExitCodes.FAILED, reply.text());
+        };
     }
 
-    /** The same of the broker that leads, whichever that is by now. */
-    String leader(String command) throws IOException {
-        ClusterReport report = report();
-        if (!report.isServing()) return report.cluster().getOrDefault("problem", "nobody leads");
-        return command(report.leader(), command);
+    /** Like {@link #command}, for the current leader. */
+    String leader(ClusterRequest request) throws IOException {
+        ClusterStatus report = report();
+        return report.hasLeader() ? command(report.leader(), request) : report.problem();
     }
 
     /** Tries until something holds. @throws CommandException when that takes too long */

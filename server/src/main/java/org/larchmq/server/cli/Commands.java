@@ -110,7 +110,7 @@ final class Commands {
     }
 
     private static CommandLine cluster() {
-        return GroupCommand.empty("cluster", "Look at the brokers of a cluster, and change who they are.")
+        return GroupCommand.empty("cluster", "Show cluster status and manage membership.")
                 .addSubcommand("status", new ClusterStatusCommand())
                 .addSubcommand("nodes", new ClusterNodesCommand())
                 .addSubcommand("move", new ClusterCommands.Move())

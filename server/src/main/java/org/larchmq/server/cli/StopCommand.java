@@ -1,13 +1,15 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.larchmq.cluster.member.Directory;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStatus;
+import org.larchmq.server.process.RunningBroker;
+import org.larchmq.server.process.StopRequest;
+import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +18,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "stop",
-        description = "Stop the broker that uses a data directory, in order, and wait until it has.",
+        description = "Shut down a broker gracefully and wait for it to exit.",
         mixinStandardHelpOptions = true)
 final class StopCommand implements Callable<Integer> {
     @Spec
@@ -34,52 +36,63 @@ final class StopCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Stop a broker of a cluster even when clients are served no more without it.")
+            description = "Stop a cluster member even if the cluster would lose its quorum, or that cannot be checked.")
     private boolean force;
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
+    public Integer call() throws IOException, InterruptedException {
         int timeoutSeconds = Numbers.seconds("--timeout", timeout);
         Path directory = data.directory();
-        ProcessHandle broker = BrokerTarget.in(directory)
-                .process()
-                .orElseThrow(() -> new CommandException(ExitCodes.NOT_RUNNING, "no broker is running on " + directory));
-        if (!force) checkSpared(directory);
-        if (!broker.destroy()) {
-            throw new CommandException(ExitCodes.FAILED, "process " + broker.pid() + " cannot be stopped by this user");
-        }
-        try {
-            broker.onExit().get(timeoutSeconds, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
+        RunningBroker running = BrokerTarget.in(directory);
+        // a broker that is still starting is not part of the quorum
+        if (!force && running.ready() && Directory.isMember(NioDisk.readOnly(directory))) checkSpared(directory);
+        Optional<ProcessHandle> process = running.process();
+        if (process.filter(ProcessHandle::supportsNormalTermination).isEmpty()) {
+            StopRequest.write(directory, running);
+        } else if (!process.get().destroy()) { // a signal also works on a full disk and during recovery
             throw new CommandException(
-                    ExitCodes.FAILED,
-                    "the broker, process %d, has not stopped within %d s, its log says how far it is. Remedy: wait, or kill -9 %d, which loses the non-persistent messages"
-                            .formatted(broker.pid(), timeoutSeconds, broker.pid()));
+                    ExitCodes.FAILED, "process " + running.pid() + " cannot be stopped by this user");
         }
-        spec.commandLine().getOut().println("LarchMQ, process " + broker.pid() + ", has stopped");
+        String remedy = "check its log and wait, or kill the process, which loses the non-persistent messages";
+        ClusterTarget.await(timeoutSeconds, remedy, () -> {
+            boolean isRunning = process.isPresent() ? running.process().isPresent() : holdsLock(running, directory);
+            return isRunning ? "the broker, process " + running.pid() + ", has not stopped" : "";
+        });
+        spec.commandLine().getOut().println("LarchMQ, process " + running.pid() + ", has stopped");
         return ExitCodes.OK;
     }
 
+    /** A supervisor may have started another broker on the directory by now. */
+    private static boolean holdsLock(RunningBroker broker, Path directory) throws IOException {
+        return BrokerTarget.isLocked(directory)
+                && RunningBroker.read(directory)
+                        .filter(now -> now.secret().equals(broker.secret()))
+                        .isPresent();
+    }
+
     /** @throws CommandException when the broker belongs to a cluster that serves clients, and would not without it */
-    private static void checkSpared(Path directory) throws IOException {
-        if (!Files.exists(directory.resolve(Directory.ADDRESS))) return;
-        String address = ClusterTarget.addressOf(directory);
-        ClusterReport report;
+    private static void checkSpared(Path directory) {
+        ClusterTarget target = ClusterTarget.of(directory);
+        ClusterStatus status;
         try {
-            report = ClusterTarget.of(directory).report(address);
+            String id = target.idAt(target.address());
+            status = target.report();
+            if (!status.needsForQuorum(id)) return;
         } catch (IOException | CommandException e) {
-            return; // it is not asked for what it cannot say
+            throw quorumUnknown(e.getMessage().split("\\. Remedy: ", 2)[0]);
         }
-        boolean isNeeded = report.isServing()
-                && !report.hasLostMajority()
-                && report.number("replicas") > 1
-                && report.named(address).stream()
-                        .anyMatch(broker -> ClusterReport.votes(broker) && !report.canSpare(broker.get("id")));
-        if (!isNeeded) return;
+        if (!status.fromLeader()) throw quorumUnknown("the leader at " + status.leader() + " does not answer");
         throw new CommandException(
                 ExitCodes.FAILED,
-                "without the broker at %s no client would be served: only %d of %d replicas are in step. Remedy: start the others"
-                                .formatted(address, report.inStepWithout(""), report.number("replicas"))
-                        + " first ('larchmq cluster status'), or stop it all the same with --force");
+                "without this broker the cluster would lose its quorum: only %d of %d replicas are in sync."
+                                .formatted(status.countVoters(ReplicaStatus::isInSync), status.voters())
+                        + " Remedy: start the others first (see 'larchmq cluster status'), or use --force");
+    }
+
+    private static CommandException quorumUnknown(String why) {
+        return new CommandException(
+                ExitCodes.FAILED,
+                "cannot check whether the cluster keeps its quorum without this broker: " + why
+                        + ". Remedy: run 'larchmq cluster status' on another broker, then use --force");
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.cluster.status.ReplicaState;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Words;
 
@@ -92,6 +93,9 @@ final class Tables {
                 row.put(name, value);
             }
         });
+        if (item.containsKey("broker") && item.containsKey("clients") && item.get("state") instanceof String state) {
+            row.put("state", ReplicaState.fromWire(state).label());
+        }
         return row;
     }
 

@@ -11,7 +11,11 @@ import org.larchmq.server.monitor.Node;
 /** What probes are told. They need no login, so it has no details, which would name destinations. */
 public record Health(Check.Status status, Map<String, Check.Status> checks) {
     static Reply live(Node node) {
-        return new Health(node.hasFailed() ? Check.Status.CRITICAL : Check.Status.OK, Map.of()).reply();
+        return of(!node.hasFailed());
+    }
+
+    static Reply of(boolean passes) {
+        return new Health(passes ? Check.Status.OK : Check.Status.CRITICAL, Map.of()).reply();
     }
 
     static Reply of(List<Check> checks) {

@@ -29,6 +29,7 @@ final class OpenApi {
     private Map<String, Object> document() {
         addProbe("live", "200 unless the broker has failed, also during recovery.");
         addProbe("ready", "200 when clients are served, or sent on to a leader.");
+        addProbe("voting", "200 when the broker is an in-sync voter of its cluster, or standalone and ready.");
         addProbe("checks", "200 unless a check is critical.");
         Map<String, Object> metrics =
                 addOpen("get", "/metrics", "Metrics for Prometheus.", content("text/plain", type("string")));

@@ -62,6 +62,8 @@ final class Routes extends Handler.Abstract {
         Shared<List<Check>> checks =
                 new Shared<>(() -> LeaderChecks.all(services, services.monitor().readShared()));
         table.put("/health/checks", new Route("GET", asked -> Health.of(checks.get())));
+        Shared<Boolean> voting = new Shared<>(() -> LeaderChecks.isVoting(services));
+        table.put("/health/voting", new Route("GET", asked -> Health.of(voting.get())));
         table.put("/metrics", new Route("GET", this::metrics));
         table.put(
                 Operation.API + "openapi.yaml",

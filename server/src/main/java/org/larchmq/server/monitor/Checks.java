@@ -7,6 +7,8 @@ import java.util.List;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.server.config.AdminSettings;
 import org.larchmq.server.monitor.Check.Name;
 
@@ -44,35 +46,34 @@ final class Checks {
                 reading.isReady()
                         ? "The broker follows the leader at "
                                 + reading.cluster().orElseThrow().leader()
-                        : "Nobody leads the cluster: "
+                        : "The cluster has no leader: "
                                 + reading.cluster()
-                                        .map(ClusterView::problem)
+                                        .map(ClusterStatus::problem)
                                         .orElse("")
                                         .replaceFirst("^cluster .* has no leader: ", "");
             case STOPPING -> "The broker is stopping";
         };
         String remedy = reading.phase() == Node.Phase.FOLLOWING
-                ? "Start the brokers that are away"
+                ? "Start the unreachable brokers; if a majority of the disks is lost, see 'larchmq cluster recover'"
                 : "Wait; the broker's log says how far it has come";
         return Check.of(Name.READY, false, !reading.isReady(), detail, remedy);
     }
 
-    private static Check replicas(ClusterView cluster) {
-        List<ClusterView.MemberView> replicas = cluster.brokers().stream()
-                .filter(broker -> !broker.role().equals("learner"))
+    private static Check replicas(ClusterStatus cluster) {
+        List<ReplicaStatus> voters =
+                cluster.brokers().stream().filter(ReplicaStatus::isVoter).toList();
+        List<String> missing = voters.stream()
+                .filter(broker -> !broker.isInSync())
+                .map(broker -> "; " + broker.address() + " is " + broker.state().label())
                 .toList();
-        List<String> missing = replicas.stream()
-                .filter(broker -> !broker.state().equals("in step"))
-                .map(broker -> "; " + broker.broker() + " is " + broker.state())
-                .toList();
-        int inStep = replicas.size() - missing.size();
-        int wanted = Math.max(replicas.size(), cluster.wantedReplicas());
+        int inSync = voters.size() - missing.size();
+        int wanted = Math.max(voters.size(), cluster.wantedVoters());
         return Check.of(
                 Name.REPLICAS,
-                inStep < wanted,
+                inSync < wanted,
                 false,
-                "Replicas in step: " + inStep + " of " + wanted + String.join("", missing),
-                "Start, add or replace brokers; 'larchmq cluster status' says more");
+                "Replicas in sync: " + inSync + " of " + wanted + String.join("", missing),
+                "Start or add brokers, or run 'larchmq cluster replace' for a lost disk; see 'larchmq cluster status'");
     }
 
     private static List<Check> store(StoreView store) {

@@ -16,6 +16,9 @@ import org.larchmq.broker.session.Views.Latencies;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoreView;
 import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaState;
+import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.server.json.Json;
@@ -117,14 +120,12 @@ public final class Metrics {
                 reading.cluster().map(Metrics::missingReplicas).orElse(0L));
     }
 
-    private static long missingReplicas(ClusterView cluster) {
-        List<ClusterView.MemberView> present = cluster.brokers().stream()
-                .filter(member -> !Set.of("away", "behind").contains(member.state()))
+    private static long missingReplicas(ClusterStatus cluster) {
+        List<ReplicaStatus> present = cluster.brokers().stream()
+                .filter(member -> member.isReachable() && member.state() != ReplicaState.LAGGING)
                 .toList();
-        long replicas = present.stream()
-                .filter(member -> !member.role().equals("learner"))
-                .count();
-        return Math.max(cluster.brokers().size() - present.size(), cluster.wantedReplicas() - replicas);
+        long voters = present.stream().filter(ReplicaStatus::isVoter).count();
+        return Math.max(cluster.brokers().size() - present.size(), cluster.wantedVoters() - voters);
     }
 
     private void vitals(Inspection.Vitals vitals) {

@@ -10,6 +10,8 @@ import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Counts;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.server.config.AdminSettings;
 import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.Tls;
@@ -43,7 +45,13 @@ public final class Monitor {
         this.tls = node.settings().tls().isOn()
                 ? new CurrentTls(node.settings().tls().files())
                 : null;
+        if (tls != null) tls.checkRenewalsWith(this::checkWithCluster);
         readCertificate();
+    }
+
+    private void checkWithCluster(Tls candidate) throws TlsException {
+        Optional<Inspection> broker = node.inspection();
+        if (broker.isPresent()) broker.get().checkRenewal(candidate);
     }
 
     public void thresholds(AdminSettings.Thresholds changed) {
@@ -54,7 +62,9 @@ public final class Monitor {
     public Optional<Tls> readCertificate() {
         if (tls == null) return Optional.empty();
         try {
-            Instant from = tls.read().certificate().getNotBefore().toInstant();
+            Tls current = tls.read();
+            checkWithCluster(current); // the first read may already have been of rejected files
+            Instant from = current.certificate().getNotBefore().toInstant();
             tlsTrouble = Instant.now().isBefore(from) ? "the certificate is not valid before " + from : "";
         } catch (TlsException e) {
             tlsTrouble = e.getMessage();
@@ -82,7 +92,7 @@ public final class Monitor {
         Optional<Figures> figures = broker.filter(running -> withFigures)
                 .flatMap(Inspection::administrator)
                 .map(administrator -> Node.await(administrator.submit(Administrator::figures)));
-        Optional<ClusterView> cluster = broker.flatMap(running -> ClusterView.parse(Node.await(running.cluster())));
+        Optional<ClusterStatus> cluster = broker.flatMap(running -> Node.await(running.cluster()));
         Optional<Reading.Certificate> certificate = Optional.ofNullable(tls).map(this::certificate);
         return new Reading(
                 Instant.now(),
@@ -120,14 +130,13 @@ public final class Monitor {
                 now.figures().map(Figures::backlog),
                 now.figures().map(Figures::counts),
                 now.figures().map(Figures::store),
-                now.cluster(),
+                now.cluster().map(ClusterView::of),
                 checks);
     }
 
-    private static String brokers(ClusterView cluster) {
-        long present = cluster.brokers().stream()
-                .filter(broker -> !broker.state().equals("away"))
-                .count();
+    private static String brokers(ClusterStatus cluster) {
+        long present =
+                cluster.brokers().stream().filter(ReplicaStatus::isReachable).count();
         return present + " of " + Words.count(cluster.brokers().size(), "broker");
     }
 

@@ -3,7 +3,6 @@ package org.larchmq.server.monitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +16,7 @@ import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.cluster.status.ClusterStatus;
 
 /** The broker of this process, from before its recovery to its stop. Any thread. */
 public final class Node {
@@ -117,11 +117,10 @@ public final class Node {
      */
     public int leadingEpoch() {
         administrator(); // says why there is no epoch
-        String status = await(broker.inspection().cluster());
+        Optional<ClusterStatus> status = await(broker.inspection().cluster());
         if (status.isEmpty()) return 0;
-        Map<String, String> cluster = ClusterView.rows(status).get(0);
-        if (!"leader".equals(cluster.get("answers"))) throw notLeader();
-        return Integer.parseInt(cluster.get("epoch"));
+        if (!status.get().fromLeader()) throw notLeader();
+        return status.get().epoch();
     }
 
     /** Runs a request on the shard's loop, and waits for its result. */

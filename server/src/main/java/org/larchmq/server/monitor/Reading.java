@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.session.Views.Figures;
+import org.larchmq.cluster.status.ClusterStatus;
 
 /**
  * Everything that overview, checks, metrics and JMX show, read at one time.
@@ -17,7 +18,7 @@ public record Reading(
         int recoveredPercent,
         Optional<Inspection.Vitals> vitals,
         Optional<Figures> figures,
-        Optional<ClusterView> cluster,
+        Optional<ClusterStatus> cluster,
         Optional<Certificate> certificate) {
     /**
      * @param expires when the first certificate of its chain expires
@@ -30,6 +31,6 @@ public record Reading(
     public boolean isReady() {
         return phase == Node.Phase.SERVING
                 || phase == Node.Phase.FOLLOWING
-                        && cluster.filter(known -> !known.leader().isEmpty()).isPresent();
+                        && cluster.filter(ClusterStatus::hasLeader).isPresent();
     }
 }

@@ -133,6 +133,8 @@ public final class Gateway {
 
     private static void audit(Call call, Object result) {
         if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
+        else if (result instanceof ClusterOperations.ClusterChange change)
+            call.audit(AuditEvent.Result.OK, 0, change.summary());
         else
             call.audit(
                     AuditEvent.Result.OK,

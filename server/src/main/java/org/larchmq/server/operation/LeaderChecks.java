@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.cluster.status.ReplicaRole;
+import org.larchmq.cluster.status.ReplicaState;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Check;
@@ -30,6 +32,29 @@ public final class LeaderChecks {
         if (reading.phase() != Node.Phase.FOLLOWING) return own;
         Call overview = new Call(Operations.named("overview"), BROKER, "", Map.of(), services);
         return complete(own, () -> LeaderCalls.send(overview, PATIENCE));
+    }
+
+    /** Whether this broker serves clients, or its leader reports it as an in-sync voter. */
+    public static boolean isVoting(Services services) {
+        Node node = services.node();
+        if (node.phase() != Node.Phase.FOLLOWING) return node.phase() == Node.Phase.SERVING;
+        // leaders of every release answer the overview, so this works during a rolling upgrade
+        Call overview = new Call(Operations.named("overview"), BROKER, "", Map.of(), services);
+        try {
+            String address = Node.await(node.inspection().orElseThrow().cluster())
+                    .orElseThrow()
+                    .self()
+                    .address();
+            return LeaderCalls.send(overview, PATIENCE)
+                    .map(answer -> Json.object(answer).get("cluster"))
+                    .stream()
+                    .flatMap(cluster -> Json.objects(Json.object(cluster).get("brokers")).stream())
+                    .anyMatch(broker -> address.equals(broker.get("broker"))
+                            && ReplicaRole.fromWire((String) broker.get("role")) != ReplicaRole.LEARNER
+                            && ReplicaState.fromWire((String) broker.get("state")) == ReplicaState.IN_SYNC);
+        } catch (AdminException e) {
+            return false;
+        }
     }
 
     /** @param askLeader gives the leader's overview; empty when no leader has taken the call */

@@ -13,6 +13,7 @@ public final class Operations {
                     JobOperations.all(),
                     ClientOperations.all(),
                     PendingOperations.all(),
+                    ClusterOperations.all(),
                     AccessOperations.all())
             .flatMap(List::stream)
             .toList();

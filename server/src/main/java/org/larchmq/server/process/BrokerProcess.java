@@ -36,6 +36,7 @@ public final class BrokerProcess {
     private static final int END_AFTER_FAILURE_SECONDS = 30;
 
     private static final long MOST_OUTPUT_BYTES = 64 << 10;
+    private static final long STOP_REQUEST_POLL_MILLIS = 500;
     private static final long LONGEST_FLUSH_MILLIS = 2_000;
 
     private final BrokerSettings settings;
@@ -137,8 +138,7 @@ public final class BrokerProcess {
         leaveFile(here);
         say("LarchMQ ready on " + here.address());
         try {
-            CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure())
-                    .get();
+            awaitEnd(CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure()), here);
             String removed = broker.removed().getNow("");
             if (removed.isEmpty()) LOG.info("Stopping");
             else LOG.warn("LMQ307 This broker stops: {}", removed);
@@ -154,6 +154,16 @@ public final class BrokerProcess {
         administration.close();
         say(exitCode.get() == 0 ? "LarchMQ stopped" : "LarchMQ stopped after a failure; its log says why");
         closeOutputs();
+    }
+
+    private void awaitEnd(CompletableFuture<?> end, RunningBroker here)
+            throws InterruptedException, ExecutionException {
+        CountDownLatch ended = new CountDownLatch(1);
+        end.whenComplete((result, failure) -> ended.countDown());
+        while (!ended.await(STOP_REQUEST_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (StopRequest.take(settings.dataDirectory(), here)) return;
+        }
+        end.get();
     }
 
     private void failed(Throwable cause) {

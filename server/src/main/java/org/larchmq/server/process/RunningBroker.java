@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,7 +71,11 @@ public record RunningBroker(
         return dataDirectory.resolve(FILE);
     }
 
-    /** Empty when no broker has left such a file. @throws IOException also when the file is not one of ours */
+    /**
+     * Empty when no broker has left such a file, or it was copied here from another directory.
+     *
+     * @throws IOException also when the file is not one of ours
+     */
     public static Optional<RunningBroker> read(Path dataDirectory) throws IOException {
         if (Files.isRegularFile(dataDirectory)) throw new IOException(dataDirectory + " is a file, no data directory");
         Path file = fileIn(dataDirectory);
@@ -80,6 +85,8 @@ public record RunningBroker(
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
+        String writtenIn = properties.getProperty("directory"); // older releases do not record it
+        if (writtenIn != null && !writtenIn.equals(identityOf(dataDirectory))) return Optional.empty();
         try {
             return Optional.of(new RunningBroker(
                     Long.parseLong(properties.getProperty("pid", "")),
@@ -108,15 +115,22 @@ public record RunningBroker(
                 "ready=" + ready,
                 "admin=" + adminUrl,
                 "secret=" + secret,
+                "directory=" + identityOf(dataDirectory),
                 "");
         PrivateFile.write(fileIn(dataDirectory), text);
+    }
+
+    /** Device and inode where the system has them: the same through links, renames and bind mounts, but not for a copy. */
+    private static String identityOf(Path directory) throws IOException {
+        Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+        return key != null ? key.toString() : directory.toRealPath().toUri().toASCIIString();
     }
 
     public static void delete(Path dataDirectory) throws IOException {
         Files.deleteIfExists(fileIn(dataDirectory));
     }
 
-    /** The process, when it still lives. */
+    /** The process, if it is alive and in this PID namespace. */
     public Optional<ProcessHandle> process() {
         boolean sameProcess = ProcessIdentity.of(pid).filter(identity::equals).isPresent();
         return sameProcess ? ProcessHandle.of(pid) : Optional.empty();

@@ -7,38 +7,51 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.larchmq.cluster.status.StatusCodec;
 
 /** The first line of {@code larchmq cluster status}. */
 class ClusterReportTest {
     private static final String IN_STEP = "in step", DRAINED = "drained";
 
-    private final Map<String, String> cluster =
+    private final Map<String, Object> cluster =
             new HashMap<>(Map.of("cluster", "shop", "wanted", "3", "answers", "leader", "leader", "a:1"));
 
     /** @param states of the replicas a:1, b:1 and so on */
     private String firstLine(String... states) {
-        List<Map<String, String>> brokers = new ArrayList<>();
+        List<Map<String, Object>> brokers = new ArrayList<>();
         for (String given : states) {
             String id = Character.toString('a' + brokers.size());
             boolean isDrained = given.equals(DRAINED);
             String state = isDrained ? IN_STEP : given;
-            brokers.add(Map.of("broker", id + ":1", "id", id, "state", state, "drained", "" + isDrained));
+            brokers.add(Map.of(
+                    "broker",
+                    id + ":1",
+                    "id",
+                    id,
+                    "role",
+                    "replica",
+                    "freeBytes",
+                    1,
+                    "state",
+                    state,
+                    "drained",
+                    "" + isDrained));
         }
         cluster.put("replicas", "" + states.length);
         cluster.put("majority", "" + (states.length / 2 + 1));
-        return new ClusterReport(cluster, brokers).text().split("\n")[0];
+        return report(brokers).text().split("\n")[0];
     }
 
     @Test
     void aWholeClusterIsWellAndNamesTheBrokersThatMayStop() {
         assertThat(firstLine(IN_STEP, IN_STEP, IN_STEP))
-                .isEqualTo("cluster shop: well; 3 of 3 replicas in step; safe to stop: any 1 of a:1, b:1, c:1");
+                .isEqualTo("cluster shop: healthy; 3 of 3 replicas in sync; safe to stop: any 1 of a:1, b:1, c:1");
     }
 
     @Test
     void aBareMajorityMayLoseOnlyBrokersThatItDoesNotCountOn() {
         assertThat(firstLine(IN_STEP, IN_STEP, "away"))
-                .isEqualTo("cluster shop: degraded; 2 of 3 replicas in step; safe to stop: none");
+                .isEqualTo("cluster shop: degraded; 2 of 3 replicas in sync; safe to stop: none");
         assertThat(firstLine(IN_STEP, IN_STEP, "behind")).endsWith("safe to stop: c:1");
     }
 
@@ -51,16 +64,17 @@ class ClusterReportTest {
 
     @Test
     void aBrokerWithOtherSettingsIsMarked() {
-        var broker = Map.of("broker", "a:1", "id", "a", "state", IN_STEP, "otherSettings", "expiry.queue");
-        assertThat(new ClusterReport(cluster, List.of(broker)).text()).endsWith("  differs in expiry.queue\n");
+        Map<String, Object> broker =
+                Map.of("version", "1", "broker", "a:1", "id", "a", "state", IN_STEP, "otherSettings", "expiry.queue");
+        assertThat(report(List.of(broker)).text()).endsWith("  differs in expiry.queue\n");
     }
 
     @Test
     void disksArePromisedOnlyWhenEveryBrokerFlushesFirst() {
         cluster.put("majority", "2");
-        assertThat(new ClusterReport(cluster, List.of()).text()).endsWith("a confirmed message is on 2 disks\n");
+        assertThat(report(List.of()).text()).endsWith("a confirmed message is on 2 disks\n");
         cluster.put("flush", "async");
-        assertThat(new ClusterReport(cluster, List.of()).text())
+        assertThat(report(List.of()).text())
                 .endsWith("a confirmed message is on 2 machines, and perhaps on no disk yet (store.flush=async)\n");
     }
 
@@ -76,6 +90,20 @@ class ClusterReportTest {
                 .isEqualTo("cluster shop: unknown; its leader does not answer; safe to stop: none");
         cluster.put("leader", "");
         assertThat(firstLine("connected", "away", "away"))
-                .isEqualTo("cluster shop: down; no client is served; safe to stop: none");
+                .isEqualTo("cluster shop: down; no leader; safe to stop: none");
+    }
+
+    private ClusterReport report(List<Map<String, Object>> brokers) {
+        return new ClusterReport(StatusCodec.decode(cluster, brokers));
+    }
+
+    @Test
+    void statesAreRewordedForPeopleOnlyAndALostDiskNamesReplace() {
+        Map<String, Object> lost = Map.of("broker", "b:1", "id", "b", "role", "replica", "state", "away");
+        Map<String, Object> wiped = Map.of("broker", "b:1", "id", "c", "role", "learner", "state", "behind");
+        assertThat(report(List.of(lost)).text()).contains("unreachable", "Start b:1.", "'larchmq cluster replace b:1'");
+        ClusterReport report = report(List.of(wiped, lost));
+        assertThat(report.text()).contains("lagging", "came back with an empty data directory", "cluster replace b:1");
+        assertThat(report.json()).contains("\"state\": \"away\"", "\"state\": \"behind\"");
     }
 }

@@ -128,6 +128,7 @@ class ContractTest {
                     "/health/live",
                     "/health/ready",
                     "/health/checks",
+                    "/health/voting",
                     "/metrics",
                     "openapi.yaml",
                     "overview",
@@ -142,6 +143,7 @@ class ContractTest {
             destinations();
             pending();
             access();
+            cluster();
             clients();
         }
         assertThat(called)
@@ -216,6 +218,18 @@ class ContractTest {
         ok("role/remove", "role", "shop");
         ok("login", "ticket", ok("console").get("token"));
         ok("logout");
+    }
+
+    /** A standalone broker rejects these routes; ClusterContextTest calls them on a cluster. */
+    private void cluster() {
+        for (String command : List.of("status", "move", "drain", "remove", "upgrade")) {
+            String path = Operation.API + "cluster/" + command;
+            HttpResponse<String> response =
+                    contract.call(path, command.equals("remove") ? Json.of("replica", "0") : Json.of());
+            assertThat(response.statusCode()).as(path).isEqualTo(409);
+            assertThat(response.body()).contains("standalone");
+            called.add(path);
+        }
     }
 
     private void clients() {

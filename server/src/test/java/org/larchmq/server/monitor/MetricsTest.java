@@ -24,6 +24,7 @@ import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.cluster.status.StatusCodec;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Golden;
 import org.larchmq.server.Shop;
@@ -154,7 +155,7 @@ class MetricsTest {
                 100,
                 Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0)),
                 Optional.of(figures),
-                ClusterView.parse("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step"),
+                Optional.of(StatusCodec.decode("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step")),
                 Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")));
         assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
                 .allMatch(check ->
@@ -166,11 +167,11 @@ class MetricsTest {
     @ParameterizedTest
     @CsvSource({
         "'', 2",
-        "follower in step, 1",
-        "follower away, 2",
+        "replica in step, 1",
+        "replica away, 2",
         "learner behind, 2",
-        "follower connected;follower connected, 0",
-        "follower in step;follower in step;follower behind, 1"
+        "replica connected;replica connected, 0",
+        "replica in step;replica in step;replica behind, 1"
     })
     void replicasThatWereNeverAddedAreMissingToo(String others, int missing) throws Exception {
         String status = "cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step"
@@ -181,7 +182,7 @@ class MetricsTest {
                 100,
                 Optional.empty(),
                 Optional.empty(),
-                ClusterView.parse(status),
+                Optional.of(StatusCodec.decode(status)),
                 Optional.empty());
         assertThat(new String(Metrics.ofBroker(reading, List.of()), UTF_8))
                 .contains("\nlarchmq_replicas_missing " + missing + ".0");

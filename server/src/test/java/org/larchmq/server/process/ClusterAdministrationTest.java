@@ -78,7 +78,7 @@ class ClusterAdministrationTest {
             brokers.get(1).process.kill();
             eventually(() -> assertThat(follower.call("overview", Map.of()).get("summary"))
                     .asString()
-                    .startsWith("Nobody leads"));
+                    .startsWith("The cluster has no leader"));
             assertThatThrownBy(() -> follower.call("destination resume", orders))
                     .hasMessageContaining("needs the leader");
             assertThatThrownBy(() -> follower.call("job cancel", Map.of("id", 1)))

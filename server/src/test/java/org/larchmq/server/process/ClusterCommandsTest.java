@@ -51,7 +51,7 @@ class ClusterCommandsTest {
                         .send(context.createQueue("orders"), "order " + i);
             }
             assertThat(brokers.run("cluster", "move", "--to", second.seed, "--seed", first.seed))
-                    .startsWith("exit code 0\nThe broker at " + second.seed + " leads now.");
+                    .startsWith("exit code 0\nThe broker at " + second.seed + " is now the leader.");
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
             for (int i = 0; i < 10; i++)
                 assertThat(consumer.receiveBody(String.class, 20_000)).isEqualTo("order " + i);
@@ -66,18 +66,18 @@ class ClusterCommandsTest {
     @Test
     void aBrokerIsStoppedWhenTheOthersCanDoWithoutIt() throws Exception {
         Broker first = brokers.get(0);
-        assertThat(cluster(first, "drain")).startsWith("exit code 0\n").contains("leads no more, and may be stopped");
+        assertThat(cluster(first, "drain")).startsWith("exit code 0\n").contains("is drained and safe to stop");
         assertThat(brokers.run("stop", "--data", first.data.toString())).startsWith("exit code 0\n");
         Broker second = brokers.get(1);
         assertThat(brokers.run("stop", "--data", second.data.toString()))
                 .startsWith("exit code 1\n")
-                .contains("no client would be served: only 2 of 3 replicas are in step. Remedy:");
+                .contains("would lose its quorum: only 2 of 3 replicas are in sync. Remedy:");
         assertThat(cluster(second, "drain", "--timeout", "2"))
                 .startsWith("exit code 1\n")
                 .contains("not done within 2 s");
         assertThat(cluster(second, "drain", "--end"))
                 .startsWith("exit code 0\n")
-                .contains("may lead again");
+                .contains("eligible for leadership again");
         assertThat(brokers.run("stop", "--force", "--data", second.data.toString()))
                 .startsWith("exit code 0\n");
         assertThat(brokers.run("stop", "--data", brokers.get(2).data.toString()))
@@ -90,7 +90,7 @@ class ClusterCommandsTest {
         brokers.get(1).process.kill();
         brokers.get(2).process.kill();
         Broker last = brokers.get(0);
-        await("it misses both").until(() -> cluster(last, "status").matches("(?s).* away .* away .*"));
+        await("it misses both").until(() -> cluster(last, "status").matches("(?s).* unreachable .* unreachable .*"));
         assertThat(TestBrokers.runHere("stop", "--data", last.data.toString())).startsWith("exit code 0\n");
     }
 
@@ -112,19 +112,19 @@ class ClusterCommandsTest {
 
         Broker added = brokers.add("added");
         brokers.start(added, "--port", "0", "--seed", first.seed);
-        brokers.awaitStatus(first, "3 of 3 replicas in step");
+        brokers.awaitStatus(first, "3 of 3 replicas in sync");
 
         Broker lost = brokers.get(2);
         lost.process.kill();
         Files.move(lost.data, directory.resolve("lost disk"));
         assertThat(cluster(first, "replace", lost.seed))
                 .startsWith("exit code 7\n")
-                .contains("no new broker is there");
+                .contains("no new broker is running");
         brokers.startAgain(lost, first);
         assertThat(cluster(first, "replace", lost.seed))
                 .startsWith("exit code 0\n")
-                .contains("votes in the place of");
-        brokers.awaitStatus(first, "3 of 3 replicas in step");
+                .contains("has replaced");
+        brokers.awaitStatus(first, "3 of 3 replicas in sync");
     }
 
     @Test

@@ -19,7 +19,7 @@ class ClusterJobsTest {
             Broker second = brokers.add("second");
             brokers.start(first, "--port=0", "--bootstrap");
             brokers.start(second, "--port=0", "--seed=" + first.seed);
-            first.process.awaitError("2 of 3 replicas confirm from now on");
+            first.process.awaitError("is now a voter (2 of 3)");
             Object before = purge(brokers, first);
             assertThat(brokers.run("cluster", "move", "--seed=" + first.seed)).startsWith("exit code 0\n");
             Object after = purge(brokers, second);

@@ -62,12 +62,12 @@ class ClusterJsonTest {
             assertThat(done("upgrade", seed)).containsEntry("featureLevel", 2L);
             assertThat(done("drain", seed)).containsEntry("broker", first.seed).containsEntry("drained", true);
             assertThat(done("drain", "--end", seed)).containsEntry("drained", false);
-            brokers.awaitStatus(first, "3 of 3 replicas in step; safe to stop: any 1");
+            brokers.awaitStatus(first, "3 of 3 replicas in sync; safe to stop: any 1");
             assertThat(done("move", "--to=" + first.seed, seed)).containsEntry("leader", first.seed);
             assertThat(output(ExitCodes.NOT_FOUND, "move", "--to=127.0.0.1:1", seed))
                     .isEmpty();
 
-            brokers.awaitStatus(first, "3 of 3 replicas in step");
+            brokers.awaitStatus(first, "3 of 3 replicas in sync");
             String backup = directory.resolve("backup").toString();
             assertThat(done("backup", "--data=" + second.data, backup))
                     .containsEntry("directory", backup)
@@ -75,11 +75,11 @@ class ClusterJsonTest {
             assertThat(output(ExitCodes.FAILED, "replace", third.seed, second.seed, seed))
                     .isEmpty();
             assertThat(TestBrokers.runHere("cluster", "replace", third.seed, third.seed, seed))
-                    .contains("no new broker is there");
+                    .contains("no new broker is running");
             Broker added = brokers.add("added");
             brokers.start(added, "--port", "0", seed);
-            String said = "not in step";
-            for (int tries = 0; tries < 60 && said.contains("not in step"); tries++) {
+            String said = "not in sync";
+            for (int tries = 0; tries < 60 && said.contains("not in sync"); tries++) {
                 said = brokers.run("cluster", "ready", "--voting", "--seed=" + added.seed);
             }
             assertThat(said).startsWith("exit code 1\n").contains("does not vote");

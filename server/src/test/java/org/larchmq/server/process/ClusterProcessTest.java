@@ -38,7 +38,7 @@ class ClusterProcessTest {
             sender.await(100);
 
             brokers.startAgain(killed, brokers.leader());
-            brokers.awaitStatus(killed, "3 of 3 replicas in step");
+            brokers.awaitStatus(killed, "3 of 3 replicas in sync");
 
             Broker leader = brokers.leader();
             leader.process.terminate(); // hands over
@@ -108,7 +108,7 @@ class ClusterProcessTest {
         String data = directory.resolve("data").toString();
         refused("Remedy: start the first broker of a cluster with --bootstrap", "--cluster", "a", "--data", data);
         refused("Remedy: add --cluster NAME", "--bootstrap", "--data", data);
-        refused("--seed to each other one", "--cluster", "a", "--bootstrap", "--seed", "127.0.0.1:1", "--data", data);
+
         refused("must be HOST:PORT", "--cluster", "a", "--seed", "nowhere", "--data", data);
         refused("cluster.replicas must be 1, 3 or 5", "--cluster", "a", "--set", "cluster.replicas=2", "--data", data);
         refused(

@@ -1,11 +1,13 @@
 package org.larchmq.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +30,7 @@ class ClusterTlsTest {
             Broker second = brokers.add("second");
             brokers.start(first, "--port=0", "--config=" + config, "--bootstrap");
             brokers.start(second, "--port=0", "--config=" + config, "--seed=" + first.seed);
-            first.process.awaitError("2 of 3 replicas confirm from now on");
+            first.process.awaitError("is now a voter (2 of 3)");
             assertThat(brokers.run("cluster", "move", "--seed=" + first.seed))
                     .contains("exit code 1", "speak TLS only");
 
@@ -47,9 +49,10 @@ class ClusterTlsTest {
                             "--certificate=" + tls.certificate(),
                             "--key=" + tls.key(),
                             "--trust=" + tls.trust()))
-                    .contains("is in step");
+                    .contains("is in sync");
             assertThat(brokers.run("cluster", "backup", "--data=" + first.data, backup.toString()))
                     .contains("exit code 0");
+            renewalFromAnotherCaIsRejected(tls, first, directory);
         }
         try (TestBrokers restored = new TestBrokers(directory)) {
             restored.start(restored.add("backup"), "--port=0", "--bootstrap");
@@ -59,5 +62,21 @@ class ClusterTlsTest {
                 assertThat(orders.receiveBody(String.class, 30_000)).isEqualTo("after");
             }
         }
+    }
+
+    private static void renewalFromAnotherCaIsRejected(TlsFiles tls, Broker broker, Path directory) throws Exception {
+        String data = "--data=" + broker.data;
+        TlsFiles other = SelfSigned.write(directory.resolve("other"), List.of("127.0.0.1"), 1);
+        Files.writeString(tls.key(), Files.readString(other.key()));
+        Files.writeString(tls.certificate(), Files.readString(other.certificate()));
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(TestBrokers.runHere("check", "certificate", data))
+                        .contains("exit code 2", "would disconnect this broker"));
+        assertThat(TestBrokers.runHere("stop", data)).contains("exit code 1", "would lose its quorum");
+
+        Path properties = RunningBroker.fileIn(broker.data);
+        Files.writeString(properties, Files.readString(properties).replaceAll("admin=.*", "admin="));
+        assertThat(TestBrokers.runHere("stop", data)).contains("exit code 1", "cannot check", "--force");
     }
 }

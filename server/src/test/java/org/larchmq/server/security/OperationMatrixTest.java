@@ -49,6 +49,7 @@ class OperationMatrixTest {
             operator |              | keys deadletter, transactions commit, transactions rollback, transactions forget
             admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
             admin    |              | permission list, permission grant, permission revoke, permission test
+            admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade
             """;
 
     private static final Map<String, String> VALUES = Map.of(

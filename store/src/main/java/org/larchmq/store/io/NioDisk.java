@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class NioDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(NioDisk.class);
 
+    private static final int LOCK_RETRIES = 10;
+    private static final long LOCK_RETRY_NANOS = 30_000_000;
     private static final char NOT_DECODED = '\uFFFD';
     private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
 
@@ -203,10 +206,31 @@ public final class NioDisk implements Disk {
         }
     }
 
+    /** Whether a process holds the exclusive lock of a file. Finds out by taking a shared lock for a moment. */
+    public boolean isLocked(String path) {
+        Path file = resolve(path);
+        if (!Files.exists(file)) return false;
+        try (DirectoryClaim claim = new DirectoryClaim()) {
+            claim.take(file.getParent());
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                return tryLock(channel, true) == null;
+            }
+        } catch (StoreException e) {
+            if (e.error() == StoreError.ALREADY_LOCKED) return true;
+            throw e;
+        } catch (IOException e) {
+            throw NioFailures.of(e, file.toString(), StoreException.NO_OFFSET);
+        }
+    }
+
     private AutoCloseable lockFile(Path file) {
         try {
             FileChannel channel = reserve.open(() -> FileChannel.open(file, options(true)));
             FileLock lock = tryLock(channel, readOnly);
+            for (int retry = 0; lock == null && retry < LOCK_RETRIES; retry++) {
+                LockSupport.parkNanos(LOCK_RETRY_NANOS); // a command may be in isLocked
+                lock = tryLock(channel, readOnly);
+            }
             if (lock == null) {
                 String holder = readText(channel);
                 channel.close();

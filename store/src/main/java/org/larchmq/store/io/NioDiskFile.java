@@ -35,7 +35,7 @@ final class NioDiskFile implements DiskFile {
         try {
             while (source.hasRemaining()) at += channel.write(source, at);
         } catch (IOException e) {
-            throw NioFailures.of(e, path, at);
+            throw NioFailures.ofWrite(e, path, at, source.remaining());
         }
     }
 

@@ -1,5 +1,6 @@
 package org.larchmq.store.io;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,6 +11,9 @@ import java.util.Locale;
 
 /** Tells the failures of java.nio apart, which has little more to say than the text of the operating system. */
 final class NioFailures {
+    private static final SystemMessages MESSAGES = new SystemMessages();
+    private static final long ALMOST_NO_SPACE_BYTES = 1 << 20;
+
     private NioFailures() {}
 
     /** Loads the classes that report a failure, while the files that they are in can still be opened. */
@@ -17,7 +21,26 @@ final class NioFailures {
         of(new IOException("none"), "", StoreException.NO_OFFSET);
     }
 
+    /** Like {@link #of}, but judges a message in an unknown language, as on Windows, by the free space. */
+    static StoreException ofWrite(IOException origin, String path, long offset, long wantedBytes) {
+        StoreError error = errorOf(origin);
+        boolean isUnexplained = error == StoreError.IO_ERROR
+                && origin.getMessage() != null
+                && !isAny(text(origin), "input/output error", "i/o ");
+        if (isUnexplained && lacksSpace(path, wantedBytes)) error = StoreError.DISK_FULL;
+        return new StoreException(error, path, offset, detail(origin), origin);
+    }
+
+    private static boolean lacksSpace(String path, long wantedBytes) {
+        File directory = new File(path).getParentFile();
+        return directory != null
+                && directory.getTotalSpace() > 0
+                && directory.getUsableSpace() < Math.max(wantedBytes, ALMOST_NO_SPACE_BYTES);
+    }
+
     static StoreException of(IOException origin, String path, long offset) {
+        // creating or renaming a file needs space too; subclasses name other causes
+        if (origin.getClass() == FileSystemException.class) return ofWrite(origin, path, offset, 0);
         return new StoreException(errorOf(origin), path, offset, detail(origin), origin);
     }
 
@@ -54,7 +77,7 @@ final class NioFailures {
 
     private static String text(IOException origin) {
         String reason = origin instanceof FileSystemException known ? known.getReason() : origin.getMessage();
-        return String.valueOf(reason).toLowerCase(Locale.ROOT);
+        return MESSAGES.toEnglish(String.valueOf(reason)).toLowerCase(Locale.ROOT);
     }
 
     private static boolean isAny(String text, String... parts) {

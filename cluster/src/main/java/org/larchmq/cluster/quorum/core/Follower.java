@@ -169,7 +169,7 @@ final class Follower extends Role {
         LogEnd own = self.log.endOf(common.epoch());
         long end = own.epoch() == common.epoch() ? Math.min(own.offset(), common.offset()) : own.offset();
         if (end < self.mark()) {
-            throw new BrokenQuorum("The leader of epoch " + self.epoch() + " would take back the log from " + end
+            throw new BrokenQuorum("The leader of epoch " + self.epoch() + " would truncate the log from " + end
                     + " on, which is committed up to " + self.mark());
         }
         self.truncateTo(new LogEnd(own.epoch(), end));

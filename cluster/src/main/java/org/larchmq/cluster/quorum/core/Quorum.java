@@ -243,7 +243,7 @@ public final class Quorum {
      */
     public Optional<String> handOver(ReplicaId to, long now) {
         if (!(role instanceof Leader leader)) return Optional.of(notLeading());
-        if (!self.log.voters().contains(to)) return Optional.of("Replica " + to + " cannot lead: it is no voter");
+        if (!self.log.voters().contains(to)) return Optional.of("Replica " + to + " cannot lead: it is not a voter");
         leader.handOver(to, now);
         return Optional.empty();
     }
@@ -268,7 +268,7 @@ public final class Quorum {
     }
 
     private String notLeading() {
-        return "This replica does not lead; ask "
+        return "This replica is not the leader; ask "
                 + (role.leader() == null ? "again when there is a leader" : role.leader());
     }
 }

@@ -595,7 +595,7 @@ class QuorumScenariosTest {
     /** An old answer says that the logs have parted; since then they were made equal, and more was committed. */
     @Test
     void anAnswerToAnEarlierRequestIsNotTaken() {
-        guards(MutantRules::takesAnyAnswer, "would take back the log", story -> {
+        guards(MutantRules::takesAnyAnswer, "would truncate the log", story -> {
             SimulatedCluster cluster = story.cluster;
             SimulatedReplica deposed = story.leader;
             cluster.isolate(deposed);

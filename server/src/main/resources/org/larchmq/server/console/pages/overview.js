@@ -47,7 +47,9 @@ function Figures({backlog, store, connections}) {
 const brokers = cluster => table([
   column('Broker', 'broker'),
   column('Role', 'role'),
-  column('State', ({state}) => badge(state, {away: 'critical', behind: 'warning'}[state] ?? 'ok')),
+  column('State', ({state}) => badge(
+    {'in step': 'in sync', behind: 'lagging', away: 'unreachable'}[state] ?? state,
+    {away: 'critical', behind: 'warning'}[state] ?? 'ok')),
   column('Clients connect to', 'clients'),
   column('Version', 'version'),
   figure('Behind', ({behindBytes}) => behindBytes != null && size(behindBytes)),

@@ -1,0 +1,99 @@
+package org.larchmq.cluster.member;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.cluster.link.Question;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.tls.TlsFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that this broker has formed a second cluster beside an established one, as {@code --bootstrap} does on a wiped disk.
+ * Brokers of two clusters reject each other's links, so each rejection prompts a status query, which every release answers.
+ * Confined to the shard's event loop; queries run on threads of their own.
+ */
+@NullMarked
+final class DuplicateClusterDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final int MAX_QUERIES = 8;
+    private static final long QUERY_INTERVAL_MILLIS = 500;
+
+    private final ClusterSettings cluster;
+    private final @Nullable TlsFiles tls;
+    private final ShardLoop loop;
+    private final Supplier<ClusterStatus> ownStatus;
+    private final Consumer<RuntimeException> shutDown;
+    private final Set<String> querying = new HashSet<>();
+    private volatile boolean closed;
+
+    DuplicateClusterDetector(
+            ClusterSettings cluster,
+            @Nullable TlsFiles tls,
+            ShardLoop loop,
+            Supplier<ClusterStatus> ownStatus,
+            Consumer<RuntimeException> shutDown) {
+        this.cluster = cluster;
+        this.tls = tls;
+        this.loop = loop;
+        this.ownStatus = ownStatus;
+        this.shutDown = shutDown;
+    }
+
+    /** Called when either end has rejected a link. */
+    void linkRejected(String address) {
+        if (closed || querying.size() >= MAX_QUERIES || !querying.add(address)) return;
+        Thread thread = new Thread(() -> query(address), "larchmq-cluster-query");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void query(String address) {
+        try {
+            ClusterStatus other = Question.status(address, tls, cluster.reach().members());
+            if (!closed) loop.execute(() -> compare(address, other));
+        } catch (IOException e) {
+            LOG.debug("The broker at {} did not report its cluster", address, e);
+        } finally {
+            if (!closed) loop.executeLater(() -> querying.remove(address), QUERY_INTERVAL_MILLIS);
+        }
+    }
+
+    private void compare(String address, ClusterStatus other) {
+        if (closed || !isDuplicate(ownStatus.get(), other)) return;
+        close();
+        LOG.error(
+                "LMQ525 Cluster '{}' is already established at {} with {} voters, and this broker"
+                        + " belongs to a second cluster of that name, probably from --bootstrap on an empty disk."
+                        + " Remedy: move the data directory aside and keep it, since it may hold confirmed"
+                        + " messages; start this broker with --seed {} and without --bootstrap; then run 'larchmq"
+                        + " cluster replace'. To keep the new cluster instead, stop all brokers of the old one",
+                other.name(),
+                address,
+                other.voters(),
+                address);
+        shutDown.accept(new CannotJoin("it belongs to a second cluster named '" + other.name() + "'; see LMQ525"));
+    }
+
+    /**
+     * Only the smaller cluster yields, so two clusters never stop each other and a stale broker cannot stop a fully restored
+     * cluster. A replica in common means the same cluster, or one that {@code cluster recover} has made of it.
+     */
+    static boolean isDuplicate(ClusterStatus own, ClusterStatus other) {
+        if (!own.name().equals(other.name()) || !own.self().isVoter() || own.voters() >= other.voters()) return false;
+        if (own.countVoters(voter -> other.broker(voter.id()).isPresent()) > 0) return false;
+        boolean occupiesVoterAddress =
+                other.countVoters(voter -> voter.address().equals(own.self().address())) > 0;
+        return occupiesVoterAddress || (own.voters() == 1 && other.hasLeader());
+    }
+
+    void close() {
+        closed = true;
+    }
+}

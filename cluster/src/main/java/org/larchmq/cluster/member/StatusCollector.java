@@ -1,0 +1,111 @@
+package org.larchmq.cluster.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.Vitals;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.quorum.VoterSet;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.larchmq.cluster.status.ReplicaRole;
+import org.larchmq.cluster.status.ReplicaState;
+import org.larchmq.cluster.status.ReplicaStatus;
+
+/** Assembles the {@link ClusterStatus} from what this broker knows. Confined to the shard's event loop. */
+@NullMarked
+final class StatusCollector {
+    private final Operator.View view;
+    private final Health health;
+    private final VoterSet voters;
+    private final SharedSettings clusterSettings;
+
+    private StatusCollector(Operator.View view, Health health) {
+        this.view = view;
+        this.health = health;
+        Life life = view.life();
+        this.voters = life == null ? VoterSet.NONE : life.quorum().voters();
+        this.clusterSettings =
+                life == null ? SharedSettings.parse("") : life.replicas().settings();
+    }
+
+    static ClusterStatus collect(ClusterSettings cluster, Operator.View view, Health health) {
+        return new StatusCollector(view, health).status(cluster);
+    }
+
+    private ClusterStatus status(ClusterSettings cluster) {
+        Standing standing = view.standing();
+        return new ClusterStatus(
+                cluster.name(),
+                standing.clusterId() != 0,
+                standing.epoch(),
+                voters.size(),
+                clusterSettings.replicasOr(cluster),
+                voters.majority(),
+                view.serves(),
+                standing.leader() == null ? "" : standing.leader().address(),
+                Optional.ofNullable(view.life()).map(Life::replicas).map(StatusCollector::logState),
+                view.serves() ? view.life().quorum().mark() : 0,
+                standing.members().stream().map(SharedSettings::of).anyMatch(SharedSettings::isFlushAsync),
+                standing.missing(),
+                brokers());
+    }
+
+    private static ClusterStatus.LogState logState(Replicas replicas) {
+        return new ClusterStatus.LogState(
+                replicas.logEnd().epoch(), replicas.logEnd().offset(), replicas.featureLevel());
+    }
+
+    private List<ReplicaStatus> brokers() {
+        List<ReplicaStatus> brokers = new ArrayList<>();
+        List<ReplicaId> unreachable = new ArrayList<>(voters.ids());
+        for (Card card : view.standing().members()) {
+            brokers.add(connected(card));
+            unreachable.remove(card.replica());
+        }
+        for (ReplicaId id : unreachable) {
+            String address = view.life().replicas().address(id);
+            brokers.add(new ReplicaStatus(
+                    id.toString(),
+                    address,
+                    ReplicaRole.FOLLOWER,
+                    ReplicaState.UNREACHABLE,
+                    Optional.empty(),
+                    Optional.empty()));
+        }
+        return brokers;
+    }
+
+    private ReplicaStatus connected(Card card) {
+        ReplicaId id = card.replica();
+        var process = new ReplicaStatus.ProcessInfo(
+                card.tlsAddress().isEmpty() ? card.clientAddress() : "tls://" + card.tlsAddress(),
+                card.release().version(),
+                card.release().featureLevel(),
+                clusterSettings.differences(SharedSettings.of(card)));
+        return new ReplicaStatus(
+                id.toString(), card.address(), role(id), state(id), Optional.of(process), heartbeat(id));
+    }
+
+    private ReplicaRole role(ReplicaId id) {
+        Card leader = view.standing().leader();
+        if (leader != null && leader.replica().equals(id)) return ReplicaRole.LEADER;
+        return voters.contains(id) ? ReplicaRole.FOLLOWER : ReplicaRole.LEARNER;
+    }
+
+    private ReplicaState state(ReplicaId id) {
+        Life life = view.life();
+        if (life == null || !life.quorum().isLeader()) return ReplicaState.CONNECTED;
+        return life.quorum().isInStep(id, life.now()) ? ReplicaState.IN_SYNC : ReplicaState.LAGGING;
+    }
+
+    private Optional<ReplicaStatus.Heartbeat> heartbeat(ReplicaId id) {
+        boolean isSelf = id.equals(view.self().replica());
+        Vitals vitals = isSelf ? health.own(view.life()) : health.of(id);
+        if (vitals == null) return Optional.empty();
+        Optional<Long> lagBytes = view.serves() ? Optional.of(isSelf ? 0 : health.behindBytes(id)) : Optional.empty();
+        long aheadMillis = isSelf ? 0 : health.aheadMillis(id);
+        return Optional.of(new ReplicaStatus.Heartbeat(lagBytes, vitals.freeBytes(), aheadMillis, vitals.drained()));
+    }
+}

@@ -1,0 +1,70 @@
+package org.larchmq.cluster.status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A cluster as one of its brokers sees it.
+ *
+ * @param joined          whether the reporting broker belongs to a cluster yet
+ * @param voters          the number of voters
+ * @param wantedVoters    {@code cluster.replicas}
+ * @param fromLeader      whether the reporting broker is the leader, which alone knows who is in sync
+ * @param leader          the leader's address for other brokers; empty without a leader
+ * @param log             the reporting broker's log; absent until its store is open
+ * @param committedOffset 0 unless the leader reports
+ * @param asyncFlush      whether any broker confirms entries before it has flushed them
+ * @param problem         why there is no leader, for people; otherwise empty
+ * @param brokers         the reporting broker first
+ */
+@NullMarked
+public record ClusterStatus(
+        String name,
+        boolean joined,
+        int epoch,
+        int voters,
+        int wantedVoters,
+        int majority,
+        boolean fromLeader,
+        String leader,
+        Optional<LogState> log,
+        long committedOffset,
+        boolean asyncFlush,
+        String problem,
+        List<ReplicaStatus> brokers) {
+    public ClusterStatus {
+        brokers = List.copyOf(brokers);
+    }
+
+    /** The end of a log, and the cluster's feature level as recorded in it. */
+    public record LogState(int epoch, long endOffset, int featureLevel) {}
+
+    public boolean hasLeader() {
+        return !leader.isEmpty();
+    }
+
+    /** The reporting broker. */
+    public ReplicaStatus self() {
+        return brokers.get(0);
+    }
+
+    public Optional<ReplicaStatus> broker(String id) {
+        return brokers.stream().filter(broker -> broker.id().equals(id)).findFirst();
+    }
+
+    public long countVoters(Predicate<ReplicaStatus> condition) {
+        return brokers.stream().filter(ReplicaStatus::isVoter).filter(condition).count();
+    }
+
+    /** Whether stopping a replica would take away a quorum that the cluster has now. */
+    public boolean needsForQuorum(String id) {
+        // a leader that has lost its majority stays in office for a moment, but confirms nothing
+        boolean hasQuorum = hasLeader() && (!fromLeader || countVoters(ReplicaStatus::isReachable) >= majority);
+        return hasQuorum
+                && voters > 1
+                && broker(id).filter(ReplicaStatus::isVoter).isPresent()
+                && countVoters(voter -> voter.isInSync() && !voter.id().equals(id)) < majority;
+    }
+}

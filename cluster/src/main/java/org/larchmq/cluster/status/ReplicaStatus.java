@@ -1,0 +1,62 @@
+package org.larchmq.cluster.status;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One broker in a {@link ClusterStatus}.
+ *
+ * @param id        the replica id, 16 hexadecimal digits
+ * @param address   where other brokers connect; empty if unknown
+ * @param process   absent for an unreachable replica
+ * @param heartbeat absent until the first heartbeat arrives
+ */
+@NullMarked
+public record ReplicaStatus(
+        String id,
+        String address,
+        ReplicaRole role,
+        ReplicaState state,
+        Optional<ProcessInfo> process,
+        Optional<Heartbeat> heartbeat) {
+    /**
+     * What a broker announces when it connects.
+     *
+     * @param featureLevel      the highest level that it can read
+     * @param differingSettings the shared settings in which it differs from the cluster
+     */
+    public record ProcessInfo(String clientAddress, String version, int featureLevel, List<String> differingSettings) {
+        public ProcessInfo {
+            differingSettings = List.copyOf(differingSettings);
+        }
+    }
+
+    /**
+     * What a broker reported last.
+     *
+     * @param lagBytes  known only to the leader
+     * @param freeBytes -1 if unknown
+     */
+    public record Heartbeat(Optional<Long> lagBytes, long freeBytes, long clockAheadMillis, boolean drained) {}
+
+    public boolean isLeader() {
+        return role == ReplicaRole.LEADER;
+    }
+
+    public boolean isVoter() {
+        return role != ReplicaRole.LEARNER;
+    }
+
+    public boolean isInSync() {
+        return state == ReplicaState.IN_SYNC;
+    }
+
+    public boolean isReachable() {
+        return state != ReplicaState.UNREACHABLE;
+    }
+
+    public boolean isDrained() {
+        return heartbeat.filter(Heartbeat::drained).isPresent();
+    }
+}
