@@ -23,6 +23,7 @@ class DependencyTest {
                         "org.larchmq.checker..",
                         "jakarta.jms..",
                         "org.larchmq.jms.extension",
+                        "org.larchmq.message",
                         "picocli..",
                         "org.HdrHistogram..",
                         "java..",

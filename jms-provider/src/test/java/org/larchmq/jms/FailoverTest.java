@@ -463,9 +463,7 @@ class FailoverTest {
         consumer.receive(10_000);
         Message second = consumer.receive(10_000);
         wire.cut();
-        assertThatThrownBy(second::acknowledge)
-                .isInstanceOf(JMSException.class)
-                .hasMessageContaining("delivered again");
+        assertThatThrownBy(second::acknowledge).isInstanceOf(JMSException.class).hasMessageContaining("redelivered");
         Message again = consumer.receive(10_000);
         assertThat(text(again)).isEqualTo("a");
         assertThat(again.getJMSRedelivered()).isTrue();
@@ -671,7 +669,7 @@ class FailoverTest {
         assertThat(text(consumer.receive(10_000))).isEqualTo("a");
         wire.cut();
         Message again = consumer.receive(10_000);
-        assertThatThrownBy(again::acknowledge).hasMessageContaining("delivered again");
+        assertThatThrownBy(again::acknowledge).hasMessageContaining("redelivered");
         assertThat(text(consumer.receive(10_000))).isEqualTo("a");
     }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "perf",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Puts load on a broker and measures rate and latency.",
+        description = "Generate load, and measure throughput and latency.",
         footer = {
             "",
             "Examples:",

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "rigs",
         mixinStandardHelpOptions = true,
-        description = "Fault rigs against the real broker. Exit code: 0 passed, 1 failed, 77 skipped.",
+        description = "Run fault-injection tests against real brokers. Exit code: 0 passed, 1 failed, 77 skipped.",
         subcommands = {
             KillLoop.class,
             FailoverLoop.class,

@@ -114,7 +114,7 @@ public final class AccessRules {
     /** Decides whether a caller may do something to a destination, and says why. */
     public Ruling decide(Caller caller, Permission permission, DestinationKind kind, String name) {
         if (caller.user().equals(Caller.OWNER))
-            return new Ruling(true, "the owner of the data directory may do everything");
+            return new Ruling(true, "the owner of the data directory has all permissions");
         Match match = match(caller, permission, kind, name);
         if (match != null) return new Ruling(true, "role '" + match.role.name() + "' grants " + match.grant);
         String target =
@@ -204,7 +204,7 @@ public final class AccessRules {
         for (String name : user.roles()) {
             if (role(name).isImplicit()) {
                 throw new IllegalArgumentException(
-                        "role '" + name + "' applies by itself and cannot be given to a user; leave it out");
+                        "role '" + name + "' is implicit and cannot be assigned to a user; omit it");
             }
         }
     }
@@ -229,7 +229,7 @@ public final class AccessRules {
         for (User user : users.values()) {
             if (user.roles().contains(name)) {
                 throw new IllegalArgumentException("user '" + user.name() + "' still has role '" + name
-                        + "'; take it away first with `larchmq user set`");
+                        + "'; unassign it first with `larchmq user set`");
             }
         }
         Map<String, Role> changed = new TreeMap<>(roles);

@@ -185,8 +185,9 @@ public final class Backlogs {
         if (now - nextWarningNanos < 0) return;
         nextWarningNanos = now + WARNING_NANOS;
         LOG.warn(
-                "LMQ202 Subscriptions of {} are over a limit and have lost {} messages so far (limit.whenFull=drop-oldest)."
-                        + " Remedy: consume faster, delete unused subscriptions, or raise the limit",
+                "LMQ202 Subscriptions of {} are over a limit and have dropped {} messages so far"
+                        + " (limit.whenFull=drop-oldest). Remedy: consume faster, delete unused subscriptions, or"
+                        + " raise the limit",
                 topic,
                 topic.droppedMessages());
     }

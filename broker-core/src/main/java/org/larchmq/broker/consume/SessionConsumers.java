@@ -143,7 +143,7 @@ public final class SessionConsumers {
         if (consumers.size() + browsers.size() >= limit) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "the connection has " + limit + " consumers, which is limits.maxConsumersPerConnection");
+                    "the connection has " + limit + " consumers, the maximum (limits.maxConsumersPerConnection)");
         }
     }
 
@@ -177,7 +177,8 @@ public final class SessionConsumers {
         Destination destination = destinations.resolve(use, source.kind(), source.name());
         if (destination.kind().isTemporary() && !destinations.owns(destination)) {
             throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION, "only the connection that made " + destination + " may consume it");
+                    ErrorCode.INVALID_DESTINATION,
+                    "only the connection that created " + destination + " may consume from it");
         }
         return destination;
     }
@@ -299,8 +300,8 @@ public final class SessionConsumers {
         if (waitingDrains >= limit) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "the connection waits for the answers to " + limit + " requests to drain a consumer; ask again when"
-                            + " they are there");
+                    "the connection has " + limit
+                            + " pending requests to drain a consumer; retry when they have completed");
         }
         waitingDrains++;
         return () -> {

@@ -85,7 +85,7 @@ public final class Forwarder {
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             LOG.error(
-                    "LMQ126 A stored message of {} is damaged and cannot be moved to {}: {}",
+                    "LMQ126 A stored message of {} is corrupt and cannot be moved to {}: {}",
                     message.destination(),
                     queue,
                     e.getMessage());
@@ -216,8 +216,8 @@ public final class Forwarder {
         if (message.deliveryTimeMillis() <= clockMillis.getAsLong()) return;
         throw new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
-                "the message is not to be delivered before " + Instant.ofEpochMilli(message.deliveryTimeMillis())
-                        + "; bring it back then, or move it to a queue");
+                "the message is scheduled for " + Instant.ofEpochMilli(message.deliveryTimeMillis())
+                        + "; redrive it then, or move it to a queue");
     }
 
     /** What need not be done now is not done when the disk is nearly full. */
@@ -225,16 +225,15 @@ public final class Forwarder {
         if (log.acceptsMessages()) return;
         throw new ProtocolException(
                 ErrorCode.DISK_FULL,
-                "the disk of the data directory is at its high-water mark, and a message that goes to another queue is"
-                        + " copied; free space first");
+                "the disk of the data directory is at its high-water mark, and moving a message writes a"
+                        + " copy; free space first");
     }
 
     /** @param givenUpBy id of the subscription that gave it up; 0 for none */
     private Target originOf(Trail trail, int givenUpBy) {
         if (trail == null || !trail.isDeadLetter()) {
             throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "the message was not given up, so that there is nothing to bring it back to");
+                    ErrorCode.ILLEGAL_STATE, "the message is not a dead letter, so it has no origin to be redriven to");
         }
         if (trail.originKind().isTopic() && givenUpBy != 0) {
             Subscription subscription = state.durableSubscription(givenUpBy);
@@ -242,22 +241,21 @@ public final class Forwarder {
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
                     "the subscription '" + trail.subscription() + "' of topic '" + trail.originName()
-                            + "' that gave the message up is gone; move the message to a queue instead");
+                            + "' that dead-lettered the message no longer exists; move the message to a queue instead");
         }
         boolean wasUndecided = trail.attempts() == 0 && trail.reason().equals(UNDECIDED);
         if (trail.originKind().isTopic() && !wasUndecided) { // all other subscriptions have had the message
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
                     "the subscription of topic '" + trail.originName()
-                            + "' that gave the message up was not durable; move the message to a queue instead");
+                            + "' that dead-lettered the message was not durable; move the message to a queue instead");
         }
         Destination origin = state.find(trail.originKind().isTopic(), trail.originName());
         if (origin != null) return new Target(origin, 0);
         throw new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
                 "the " + (trail.originKind().isTopic() ? "topic" : "queue") + " '" + trail.originName()
-                        + "' that the message came from is gone; make it again, or move the"
-                        + " message to another one");
+                        + "' that the message came from no longer exists; recreate it, or move the message to another one");
     }
 
     private void forward(WaitingMessage message, StoredPayload stored, Target target, int givenUpBy, Trail trail) {

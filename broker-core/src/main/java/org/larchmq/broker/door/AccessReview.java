@@ -85,7 +85,7 @@ public final class AccessReview {
         if (client.hasEnded() || !holdsForbidden(session, consumer)) return;
         String why = client.caller().who() + " has lost the permission 'consume' on "
                 + consumer.feed().subscription().destination() + ", and has not settled its messages within "
-                + SECONDS_TO_SETTLE + " s; they go to other consumers. Connect again";
+                + SECONDS_TO_SETTLE + " s; they are redelivered to other consumers. Reconnect";
         client.output().close(ErrorCode.AUTHORIZATION, why);
     }
 }

@@ -103,7 +103,8 @@ public final class Halves {
 
     public void run(Client client, SessionDestinations destinations, int requestId, HalfRequest request) {
         if (request.group().isEmpty() || request.group().length() > LONGEST_GROUP) {
-            throw ProtocolException.malformed("the name of a group has from 1 to " + LONGEST_GROUP + " characters");
+            throw ProtocolException.malformed(
+                    "a producer group name must have from 1 to " + LONGEST_GROUP + " characters");
         }
         long owner = halves.owner(request.group(), client.user());
         if (request instanceof Prepare prepare) prepare(client, destinations, requestId, owner, prepare);
@@ -127,8 +128,8 @@ public final class Halves {
                     client,
                     requestId,
                     ErrorCode.LIMIT_REACHED,
-                    "a connection answers for at most " + Listeners.MOST_GROUPS
-                            + " groups of half messages; use another connection");
+                    "a connection can answer check-backs for at most " + Listeners.MOST_GROUPS
+                            + " producer groups; use another connection");
             return;
         }
         client.output().answered(requestId, Answer.DONE);
@@ -151,8 +152,9 @@ public final class Halves {
         Answer.Refused refused = isOthers
                 ? new Answer.Refused(
                         ErrorCode.ILLEGAL_STATE,
-                        "there is or was a half message with the number " + id
-                                + " or one of those after it; give each message a number of its own")
+                        "the sequence number " + id
+                                + " or a following one was already used for a transactional message; use a unique number for"
+                                + " each message")
                 : whyNot(destinations, request.messages());
         if (refused != null) {
             client.output().answered(requestId, refused);
@@ -186,10 +188,11 @@ public final class Halves {
                     || id.equals(
                             new MessageId(ids.get(0).producerId(), ids.get(0).sequence() + ids.size()));
             if (!follows)
-                throw ProtocolException.malformed("the messages of a half have numbers that follow each other");
+                throw ProtocolException.malformed(
+                        "the messages of a transactional send must have consecutive sequence numbers");
             ids.add(id);
         });
-        if (ids.isEmpty()) throw ProtocolException.malformed("a half without messages");
+        if (ids.isEmpty()) throw ProtocolException.malformed("a transactional send without messages");
         return ids.get(0);
     }
 
@@ -197,13 +200,14 @@ public final class Halves {
         if (messages.count() > HalfTerms.MOST_MESSAGES) {
             return new Answer.Refused(
                     ErrorCode.LIMIT_REACHED,
-                    "a half has at most " + HalfTerms.MOST_MESSAGES + " messages, not " + messages.count());
+                    "a transactional send can have at most " + HalfTerms.MOST_MESSAGES + " messages, not "
+                            + messages.count());
         }
         if (messages.bytes() > MAX_HALF_BYTES) {
             return new Answer.Refused(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "the messages of a half have at most " + MAX_HALF_BYTES + " bytes together, not " + messages.bytes()
-                            + "; send fewer or smaller ones");
+                    "the messages of a transactional send can have at most " + MAX_HALF_BYTES + " bytes together, not "
+                            + messages.bytes() + "; send fewer or smaller ones");
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         Answer.Refused[] first = new Answer.Refused[1];
@@ -224,13 +228,15 @@ public final class Halves {
         if (destination.kind().isTemporary()) {
             return new Answer.Refused(
                     ErrorCode.INVALID_DESTINATION,
-                    "a half message may outlive the temporary " + destination + "; send it to a permanent one");
+                    "a transactional message may outlive the temporary " + destination
+                            + "; send it to a permanent one");
         }
         if (!limit.admits(halves.messageCount(), halves.messagesFor(number))) {
             return new Answer.Refused(
                     ErrorCode.LIMIT_REACHED,
-                    limit.max() + " half messages wait for a decision, which is transactional.max; decide some with"
-                            + " 'larchmq transactions', or raise it");
+                    limit.max()
+                            + " transactional messages are pending, the maximum (transactional.max); commit or roll back"
+                            + " some with 'larchmq transactions', or raise it");
         }
         if (message.size() > admission.maxWholeMessageBytes()) {
             return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, admission.tooLarge(message.size()));
@@ -289,7 +295,7 @@ public final class Halves {
                     client,
                     requestId,
                     ErrorCode.ILLEGAL_STATE,
-                    "no half message " + id + " waits for a decision; see" + " 'larchmq transactions list'");
+                    "no transactional message " + id + " is pending; see 'larchmq transactions list'");
             return;
         }
         deciding.decide(half, commits ? HalfOutcome.COMMITTED : HalfOutcome.ROLLED_BACK, DecidedBy.OPERATOR);

@@ -181,7 +181,7 @@ public final class ExpirySweep {
         inMemory = true;
         chunk = -1;
         nextChunk = 0;
-        if (settled > 0) LOG.debug("{} expired messages that no consumer came for were settled", settled);
+        if (settled > 0) LOG.debug("The expiry scan removed {} expired messages", settled);
         if (!state.expiring().all().isEmpty()) wakeLater();
     }
 

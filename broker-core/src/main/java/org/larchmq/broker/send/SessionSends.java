@@ -110,8 +110,8 @@ public final class SessionSends {
                 output.refused(
                         sendSequence,
                         ErrorCode.OUTCOME_FORGOTTEN,
-                        "the message was sent before the connection was lost, and the broker does not remember"
-                                + " whether it has stored it: it may or may not be there");
+                        "the message was sent before the connection was lost, and the broker can no longer"
+                                + " deduplicate it: it may or may not be stored");
             case NOT_STORED -> {
                 if (mayHaveBeenDelivered(sentSince, number, message)) {
                     output.confirmed(sendSequence);
@@ -122,7 +122,7 @@ public final class SessionSends {
                         sendSequence,
                         ErrorCode.REFUSED_BEFORE,
                         "the message was refused before the connection was lost, and the reason was lost with it;"
-                                + " messages that were sent after it are stored, and it would come behind them");
+                                + " later messages are already stored, so resending it would break their order");
             }
         }
         return true;

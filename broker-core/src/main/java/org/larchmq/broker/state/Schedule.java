@@ -68,7 +68,7 @@ public final class Schedule implements StatePart {
                 // told below
             }
             throw new IllegalArgumentException(
-                    "a page begins after what the page before has said as 'next'; '" + text + "' is none");
+                    "a page cursor must be the 'next' value of the previous page; '" + text + "' is not one");
         }
 
         /** Its place in the order of delivery, for the next page of a list. */

@@ -258,8 +258,8 @@ public final class ShardState implements StateMachine {
         if (next < Integer.MAX_VALUE) return next;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
-                "this data directory has had as many destinations and durable subscriptions as it can ever have; let"
-                        + " consumers take what is in it, and start the broker with a new one");
+                "this data directory has run out of ids for destinations and durable subscriptions; drain"
+                        + " its messages, and start the broker with a new one");
     }
 
     /** Makes a destination that lives as long as its connection and is not in the log. */

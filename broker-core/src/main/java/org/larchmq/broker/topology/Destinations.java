@@ -46,7 +46,7 @@ public final class Destinations {
     static ProtocolException noTemporary(String name) {
         return new ProtocolException(
                 ErrorCode.INVALID_DESTINATION,
-                "the temporary destination '" + name + "' does not exist (any more): it ends with its connection");
+                "the temporary destination '" + name + "' does not exist: it is deleted when its connection closes");
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Destinations {
         if (TemporaryDestinations.isReserved(name)) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION,
-                    "'" + name + "' is a name for temporary destinations; choose another one");
+                    "'" + name + "' is reserved for temporary destinations; choose another one");
         }
         checkCount();
         create(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
@@ -95,8 +95,8 @@ public final class Destinations {
         if (state.destinations().size() >= limit) {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
-                    "there are " + limit + " destinations already, which is limits.maxDestinations; delete some or"
-                            + " raise it");
+                    "there are already " + limit
+                            + " destinations, the maximum (limits.maxDestinations); delete some or raise it");
         }
     }
 }

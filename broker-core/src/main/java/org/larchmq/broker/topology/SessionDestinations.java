@@ -31,7 +31,8 @@ public final class SessionDestinations {
             "the destination was not opened on this connection; open it by its name (OPEN_DESTINATION)";
 
     public static final String GONE =
-            "the destination does not exist any more: it was deleted, or it is a temporary one whose connection has ended";
+            "the destination no longer exists: it was deleted, or it is a temporary one whose connection"
+                    + " has closed";
 
     private final Client client;
     private final SessionGuard guard;
@@ -226,7 +227,7 @@ public final class SessionDestinations {
     private void deleteTemporary(Destination destination) {
         if (!owns(destination)) {
             throw new ProtocolException(
-                    ErrorCode.ILLEGAL_STATE, "only the connection that made a temporary destination can delete it");
+                    ErrorCode.ILLEGAL_STATE, "only the connection that created a temporary destination can delete it");
         }
         for (Subscription subscription : destination.subscriptions()) {
             if (topology.isConsumed(subscription)) {

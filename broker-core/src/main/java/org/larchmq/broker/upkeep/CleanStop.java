@@ -70,8 +70,8 @@ public final class CleanStop {
         }
         if (lost > 0) {
             LOG.error(
-                    "LMQ108 {} non-persistent messages are lost with this stop: the disk of the data directory has no room for"
-                            + " them. Free space before the next stop, or let consumers drain them first",
+                    "LMQ108 {} non-persistent messages are lost in this shutdown: the disk of the data directory"
+                            + " is full. Free space before the next shutdown, or let consumers drain them first",
                     lost);
         }
         return isRecorded(nothingOwed && !torn) && lost == 0;
@@ -95,10 +95,9 @@ public final class CleanStop {
     }
 
     private static void reportUnrecorded() {
-        LOG.error(
-                "LMQ109 The log has no room to say that this stop is in order: the next start loses the non-persistent"
-                        + " messages that are left, and may flag messages as redelivered that were not delivered."
-                        + " Free space on the disk of the data directory before the next stop");
+        LOG.error("LMQ109 No disk space to record a graceful shutdown: the next start loses the non-persistent"
+                + " messages that are left, and may flag messages as redelivered that were not delivered. Free"
+                + " space on the disk of the data directory before the next shutdown");
     }
 
     /**

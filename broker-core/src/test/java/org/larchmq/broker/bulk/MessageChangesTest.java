@@ -120,7 +120,7 @@ class MessageChangesTest {
         assertThat(change("redrive\t100\tbegin\tDLQ\t"))
                 .containsEntry("changed", "0")
                 .containsEntry("failed", "1")
-                .hasEntrySatisfying("why", why -> assertThat(why).contains("'sub2'", "is gone"));
+                .hasEntrySatisfying("why", why -> assertThat(why).contains("'sub2'", "no longer exists"));
         assertThat(waitingIn("DLQ")).isEqualTo(1);
     }
 
@@ -247,7 +247,7 @@ class MessageChangesTest {
         assertThat(ask("change purge\t9\t1-2\torders\t").text()).contains("'1-2' is not one");
 
         send(DestinationKind.QUEUE, "orders", 1, true, 4);
-        assertThat(change("redrive\t9\tbegin\torders\t").get("why")).contains("was not given up");
+        assertThat(change("redrive\t9\tbegin\torders\t").get("why")).contains("is not a dead letter");
     }
 
     @Test

@@ -118,11 +118,11 @@ class ForwarderTest {
     @Test
     void whatWasNotGivenUpCannotBeBroughtBack() {
         WaitingMessage sent = send(queue("orders"), true);
-        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(sent), "was not given up");
+        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(sent), "is not a dead letter");
         forwarder().move(sent, queue("b"));
         broker.run();
         WaitingMessage moved = new WaitingMessage(queue("b").onlySubscription(), 4, 0, false);
-        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(moved), "was not given up");
+        assertRefused(ErrorCode.ILLEGAL_STATE, () -> redrive(moved), "is not a dead letter");
         assertThat(receive("b")).hasSize(1);
     }
 
@@ -134,7 +134,7 @@ class ForwarderTest {
         assertThat(broker.answer(then -> client.delete(orders.id(), then)).code())
                 .isEqualTo(ErrorCode.OK);
         WaitingMessage dead = new WaitingMessage(queue("dead").onlySubscription(), 4, 0, false);
-        assertRefused(ErrorCode.INVALID_DESTINATION, () -> redrive(dead), "'orders'", "make it again");
+        assertRefused(ErrorCode.INVALID_DESTINATION, () -> redrive(dead), "'orders'", "recreate it");
         queue("orders");
         assertThat(redrive(dead)).isTrue();
         broker.run();

@@ -33,7 +33,7 @@ class HalfIdsTest {
         test.prepare(10, 3);
         Reply refused = test.prepare(first, count);
         assertThat(refused.code()).isEqualTo(ErrorCode.ILLEGAL_STATE);
-        assertThat(refused.text()).contains("half message");
+        assertThat(refused.text()).contains("transactional message");
         assertThat(test.halves().size()).isEqualTo(1);
         test.decide(10, Knowledge.COMMITTED);
         assertThat(test.delivered()).containsExactly(10L, 11L, 12L);

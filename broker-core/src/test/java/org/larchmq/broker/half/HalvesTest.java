@@ -132,7 +132,7 @@ class HalvesTest {
         test.broker.run();
         SimulatedClient operator = test.broker.connectAs(Authenticator.OPERATOR);
         Reply answer = test.broker.answer(then -> operator.admin("change redrive\t9\tbegin\tDLQ\t", then));
-        assertThat(answer.name()).contains("changed=1", "failed=1", "not to be delivered before");
+        assertThat(answer.name()).contains("changed=1", "failed=1", "is scheduled for");
         assertThat(consumer.deliveries)
                 .hasSize(kind.isTopic() ? 2 : 1)
                 .allSatisfy(delivery -> assertThat(delivery.messageSequence()).isEqualTo(1));

@@ -57,7 +57,7 @@ class AdmissionTest {
         for (int unknown : new int[] {0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE}) {
             assertThat(send(unknown, 200, true)).isEqualTo(ErrorCode.INVALID_DESTINATION);
         }
-        assertThat(client.sendFailures).allMatch(why -> why.contains("does not exist any more"));
+        assertThat(client.sendFailures).allMatch(why -> why.contains("no longer exists"));
         assertThat(send(other, 200, true)).isEqualTo(ErrorCode.INVALID_DESTINATION);
         assertThat(client.sendFailures).last().asString().contains("was not opened on this connection");
     }

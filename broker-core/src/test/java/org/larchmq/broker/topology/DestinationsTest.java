@@ -44,7 +44,8 @@ class DestinationsTest {
         for (String name : List.of("", "a\tb", "x".repeat(1025), "ä".repeat(513), "\udc00")) {
             assertThat(open(DestinationKind.QUEUE, name).code()).isEqualTo(ErrorCode.INVALID_DESTINATION);
         }
-        assertThat(open(DestinationKind.TEMPORARY_TOPIC, "gone").text()).contains("it ends with its connection");
+        assertThat(open(DestinationKind.TEMPORARY_TOPIC, "gone").text())
+                .contains("it is deleted when its connection closes");
         assertThat(broker.shard.state().destinations()).isEmpty();
     }
 

@@ -80,7 +80,7 @@ class SessionDestinationsTest {
         Reply made = broker.answer(then -> client.open(DestinationKind.TEMPORARY_QUEUE, "", then));
         int answers = (int) made.value();
         other.handle(DestinationKind.TEMPORARY_QUEUE, made.name());
-        assertThat(delete(other, answers).text()).contains("only the connection that made");
+        assertThat(delete(other, answers).text()).contains("only the connection that created");
         client.consume(1, DestinationKind.TEMPORARY_QUEUE, made.name(), "", 1, reply -> {});
         assertThat(delete(client, answers).code()).isEqualTo(ErrorCode.DESTINATION_IN_USE);
         client.closeConsumer(1, 0, reply -> {});

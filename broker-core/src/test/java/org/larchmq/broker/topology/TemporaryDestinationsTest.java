@@ -104,7 +104,7 @@ class TemporaryDestinationsTest {
         assertThat(broker.receipt(then ->
                         other.opensItself().send(handle, SimulatedClient.message(7, 1, new byte[1], true, 4, 0), then)))
                 .isEqualTo(ErrorCode.INVALID_DESTINATION);
-        assertThat(other.sendFailures).last().asString().contains("does not exist any more");
+        assertThat(other.sendFailures).last().asString().contains("no longer exists");
     }
 
     @Test

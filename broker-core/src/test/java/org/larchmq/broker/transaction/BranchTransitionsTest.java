@@ -112,7 +112,7 @@ class BranchTransitionsTest {
     void aBranchIsGoneAfterItsLastRequest(String state, String last) {
         begin(state);
         ask(last);
-        assertThat(broker.used("XA branches")).isZero();
+        assertThat(broker.used("branches of distributed transactions")).isZero();
         assertThat(broker.used("messages in open transactions")).isZero();
         // work that was under way keeps its transaction id until it ends
         if (state.equals("worked for")) assertThat(ask("end")).isEqualTo(ErrorCode.XA_UNKNOWN);

@@ -93,7 +93,7 @@ class BranchWorkTest {
         end(first);
         broker.answer(first::leave);
         assertThat(prepare(second)).isEqualTo(ErrorCode.XA_UNKNOWN);
-        assertThat(broker.used("XA branches")).isZero();
+        assertThat(broker.used("branches of distributed transactions")).isZero();
         assertThat(broker.used("messages in open transactions")).isZero();
     }
 
@@ -110,7 +110,7 @@ class BranchWorkTest {
     void aNumberThatStagesForALocalTransactionIsNotOneOfABranch() {
         first.send(5, first.queue("orders"), SimulatedClient.message(7, 1, new byte[1], true, 4, 0), code -> {});
         assertThat(start(first, false, 5).text()).contains("transaction id 5 is in use");
-        assertThat(broker.used("XA branches")).isZero();
+        assertThat(broker.used("branches of distributed transactions")).isZero();
         assertThat(start(first, false, 6).code()).isEqualTo(ErrorCode.OK);
     }
 

@@ -57,7 +57,7 @@ class ScrubTest {
                 .singleElement()
                 .asString()
                 .contains("Scrubbed the data directory")
-                .contains("0 damaged");
+                .contains("0 corrupt");
     }
 
     @Test

@@ -138,7 +138,7 @@ final class RulesYaml {
     private static ScramVerifier converted(String hash) {
         String[] parts = hash.split("\\$", -1);
         if (!hash.startsWith(OLD_HASH) || parts.length != 4 || !parts[1].matches("\\d{1,8}")) {
-            throw new IllegalArgumentException("the value is no password hash");
+            throw new IllegalArgumentException("the value is not a password hash");
         }
         Base64.Decoder base64 = Base64.getDecoder();
         return ScramVerifier.ofSaltedPassword(

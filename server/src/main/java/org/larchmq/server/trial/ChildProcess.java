@@ -48,7 +48,7 @@ final class ChildProcess implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (true) {
             String line = lines.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            if (line == null) throw failed("said nothing for " + seconds + " s");
+            if (line == null) throw failed("printed nothing for " + seconds + " s");
             if (line.equals(END)) throw failed("ended too early");
             if (line.startsWith(beginning)) return line.substring(beginning.length());
         }

@@ -53,7 +53,7 @@ public final class Quickstart {
         ChildProcess again = sandbox.startBroker(Map.of());
         String newUrl = Sandbox.awaitReady(again);
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        tell("It was started again on the same data, and was ready after " + millis + " ms, JVM included.");
+        tell("It was restarted on the same data, and was ready after " + millis + " ms, JVM included.");
 
         List<ReceivedOrder> after = ReceivedOrder.in(sandbox.sample("ReceiveOrders", newUrl, ORDERS));
         check(after, RECEIVED_BEFORE + 1, ORDERS);
@@ -61,7 +61,7 @@ public final class Quickstart {
                 + redeliveries(after));
 
         again.stop(Sandbox.PATIENCE_SECONDS);
-        out.println("\nAll " + ORDERS + " orders arrived; none is missing, and no acknowledged one came twice.");
+        out.println("\nAll " + ORDERS + " orders arrived; none is missing, and no acknowledged one was redelivered.");
         out.println("Next: `./larchmq start --data ./data`, and the first program in README.md.");
         out.flush();
     }
@@ -80,11 +80,11 @@ public final class Quickstart {
         List<ReceivedOrder> flagged =
                 orders.stream().filter(ReceivedOrder::redelivered).toList();
         if (flagged.isEmpty()) {
-            return "None carries JMSRedelivered: the broker knows that none had been handed out before the kill.";
+            return "None carries JMSRedelivered: the broker knows that none had been delivered before the kill.";
         }
         String which = flagged.size() == orders.size() ? "All of them carry" : "Orders " + numbers(flagged) + " carry";
-        return which + " JMSRedelivered: the broker may have handed them out ahead of need before it was\n"
-                + "killed, cannot know whether a program saw them, and says so.";
+        return which + " JMSRedelivered: a consumer may have prefetched them before the broker was\nkilled, so it"
+                + " cannot know whether the application saw them.";
     }
 
     private static String numbers(List<ReceivedOrder> orders) {

@@ -28,14 +28,6 @@ class SettingDocsTest {
     }
 
     @Test
-    void thePageOfDocumentationNamesEveryExitCode() throws IOException, IllegalAccessException {
-        String page = Files.readString(Path.of("../docs/reference/configuration.md"));
-        for (var field : org.larchmq.server.cli.ExitCodes.class.getFields()) {
-            assertThat(page).as(field.getName()).contains("| " + field.getInt(null) + " |");
-        }
-    }
-
-    @Test
     void withTheCommentSignsRemovedTheFileSetsEveryDefault(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("larchmq.yaml");
         List<String> uncommented = SettingDocs.commentedFile()

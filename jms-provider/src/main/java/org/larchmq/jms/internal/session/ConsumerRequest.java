@@ -49,13 +49,13 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
     static ConsumerRequest named(Kind kind, Destination topic, String name, String selector, boolean noLocal)
             throws JMSException {
         LarchDestination from = own(topic);
-        if (!from.kind().isTopic()) throw JmsErrors.invalidDestination(from + " is no topic");
+        if (!from.kind().isTopic()) throw JmsErrors.invalidDestination(from + " is not a topic");
         if (kind.isDurable() && from.kind().isTemporary()) {
             throw JmsErrors.invalidDestination("a temporary topic cannot have a durable subscription");
         }
         if (name == null || name.isEmpty()) throw JmsErrors.illegalArgument("the subscription's name is null or empty");
         if (!Names.isText(name)) {
-            throw JmsErrors.illegalArgument("the subscription's name has half of a character (an unpaired surrogate)");
+            throw JmsErrors.illegalArgument("the subscription's name has an unpaired surrogate");
         }
         return new ConsumerRequest(from, selector, noLocal, kind, name);
     }

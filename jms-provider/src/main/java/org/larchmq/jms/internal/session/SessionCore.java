@@ -130,8 +130,8 @@ final class SessionCore implements BranchSession {
         if (!confirmed) {
             throw JmsErrors.failed(
                     ClientError.OUTCOME_UNKNOWN,
-                    "the connection was lost in acknowledge(); messages whose acknowledgement the broker has not received"
-                            + " are delivered again, with JMSRedelivered",
+                    "the connection was lost in acknowledge(); messages whose acknowledgement the broker has not"
+                            + " received are redelivered, with JMSRedelivered",
                     on.end());
         }
         checkUnitNotLost(); // or else there was nothing left to acknowledge
@@ -142,8 +142,8 @@ final class SessionCore implements BranchSession {
         parts.redelivery().returnAll(); // also what was received since, or the next call would acknowledge it
         throw JmsErrors.failed(
                 ClientError.CONNECTION_LOST,
-                "the connection was lost after these messages were received; they are not acknowledged, and are"
-                        + " delivered again, with JMSRedelivered");
+                "the connection was lost after these messages were received; they are not acknowledged, and"
+                        + " are redelivered, with JMSRedelivered");
     }
 
     /** Gives back the message of a listener that has failed. It is delivered again if the mode is an automatic one. */
@@ -214,8 +214,9 @@ final class SessionCore implements BranchSession {
     void checkMayReset() throws JMSException {
         checkMayClose("resetting the session");
         if (parts.branchWork() == null || !parts.branchWork().isWorking()) return;
-        throw JmsErrors.illegalState("a connection cannot be reset while one of its sessions works for a branch of a"
-                + " distributed transaction; end the branch first");
+        throw JmsErrors.illegalState(
+                "a connection cannot be reset while one of its sessions is associated with an XA branch; end"
+                        + " the branch first");
     }
 
     /** Returns the session to the state of a new one: without consumers, browsers, listeners and unfinished work. */
@@ -388,8 +389,8 @@ final class SessionCore implements BranchSession {
         if (inDoubt == 0) return;
         throw JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
-                "the session is closed, but its connection was lost before the broker had confirmed the acknowledgement of"
-                        + " the last " + inDoubt + " messages; those whose acknowledgement it has not received are"
-                        + " delivered again, with JMSRedelivered");
+                "the session is closed, but its connection was lost before the broker had confirmed the"
+                        + " acknowledgement of the last " + inDoubt
+                        + " messages; those whose acknowledgement it has not received are redelivered, with JMSRedelivered");
     }
 }
