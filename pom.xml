@@ -24,6 +24,7 @@
     <module>protocol-larch</module>
     <module>cluster</module>
     <module>broker</module>
+    <module>upgrade</module>
     <module>jms-provider</module>
     <module>embedded</module>
     <module>ra-adapter</module>
@@ -63,6 +64,7 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-larch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-upgrade</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-embedded</artifactId><version>${project.version}</version></dependency>

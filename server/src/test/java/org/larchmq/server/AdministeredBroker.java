@@ -75,8 +75,8 @@ public final class AdministeredBroker implements AutoCloseable {
     }
 
     /** Starts the only voter of a new cluster, so that no other broker can be elected. */
-    public static AdministeredBroker leader(Path data) throws Exception {
-        return member(data, List.of());
+    public static AdministeredBroker leader(Path data, String... sets) throws Exception {
+        return member(data, List.of(), sets);
     }
 
     /** Starts a broker that follows this one and never votes. */
@@ -84,9 +84,9 @@ public final class AdministeredBroker implements AutoCloseable {
         return member(itsData, List.of(broker.clusterAddress()));
     }
 
-    private static AdministeredBroker member(Path data, List<String> seeds) throws Exception {
+    private static AdministeredBroker member(Path data, List<String> seeds, String... sets) throws Exception {
         var cluster = new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 1, 8);
-        AdministeredBroker member = new AdministeredBroker(data, cluster, List.of()).start();
+        AdministeredBroker member = new AdministeredBroker(data, cluster, List.of(sets)).start();
         await("it has a leader and its rules")
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> member.get("/health/ready").statusCode() == 200

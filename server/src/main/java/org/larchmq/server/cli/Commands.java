@@ -49,6 +49,7 @@ final class Commands {
             "tls",
             "verify",
             "repair",
+            "upgrade",
             "quickstart",
             "share-classes",
             "completion",
@@ -100,6 +101,7 @@ final class Commands {
                         .addSubcommand("self-signed", new SelfSignedCommand()));
             case "verify" -> Optional.of(new VerifyCommand());
             case "repair" -> Optional.of(new RepairCommand());
+            case "upgrade" -> Optional.of(new UpgradeCommand());
             case "quickstart" -> Optional.of(new QuickstartCommand());
             case "share-classes" -> Optional.of(new ShareClassesCommand());
             case "completion" -> Optional.of(new CompletionCommand());

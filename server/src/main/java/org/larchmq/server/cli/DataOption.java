@@ -2,6 +2,8 @@ package org.larchmq.server.cli;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Option;
 
 /** The data directory of a broker. */
@@ -16,6 +18,8 @@ final class DataOption {
     /** @throws CommandException when a file is where it should be, or where one above it should be */
     Path usable() {
         checkNoFile(directory);
+        // before the users file is opened, which rewrites it in a form that other releases may not read
+        if (Files.isDirectory(directory)) DataDirectory.requireSupportedFormat(NioDisk.readOnly(directory));
         return directory;
     }
 

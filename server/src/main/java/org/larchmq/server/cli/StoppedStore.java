@@ -56,6 +56,7 @@ final class StoppedStore implements AutoCloseable {
                     ExitCodes.FAILED, directory + " is not the data directory of a broker: it has no commit log");
         }
         Disk disk = readOnly ? NioDisk.readOnly(directory) : new NioDisk(directory);
+        DataDirectory.requireSupportedFormat(disk); // entries of another format would look like corruption
         try {
             return new StoppedStore(directory, disk, disk.lock(LOCK));
         } catch (StoreException e) {
@@ -88,9 +89,14 @@ final class StoppedStore implements AutoCloseable {
 
     /** Shows how far the reading of the whole log has got. */
     ReadProgress progress() {
+        return ReadProgress.onStandardError(logBytes(directory));
+    }
+
+    /** The size of the commit log files of a data directory. */
+    static long logBytes(Path directory) {
+        if (!Files.exists(directory.resolve(DataDirectory.COMMIT_LOG))) return 0;
         try (Stream<Path> segments = Files.list(directory.resolve(DataDirectory.COMMIT_LOG))) {
-            return ReadProgress.onStandardError(
-                    segments.mapToLong(file -> file.toFile().length()).sum());
+            return segments.mapToLong(file -> file.toFile().length()).sum();
         } catch (IOException e) {
             throw new CommandException(ExitCodes.FAILED, "the commit log in " + directory + " cannot be listed", e);
         }

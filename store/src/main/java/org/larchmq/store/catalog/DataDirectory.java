@@ -37,6 +37,12 @@ public final class DataDirectory implements AutoCloseable {
     /** Later versions only add to this one, so it opens without conversion. */
     private static final int OLDEST_VERSION = 6;
 
+    /** The released format that {@code larchmq upgrade} converts. */
+    public static final int CONVERTIBLE_VERSION = 1;
+
+    /** Marks a directory while {@code larchmq upgrade} swaps its files. No release opens it. */
+    public static final int UPGRADING_VERSION = 0;
+
     private final Disk disk;
     private final AutoCloseable lock;
     private final StoreId storeId;
@@ -56,12 +62,13 @@ public final class DataDirectory implements AutoCloseable {
      */
     public DataDirectory(Disk disk, Randomness randomness) {
         this.disk = disk;
+        requireSupportedFormat(disk); // before the lock file is written
         this.lock = disk.lock(LOCK);
         try {
             checkFormat();
             for (String directory : new String[] {COMMIT_LOG, QUEUES, CATALOG}) disk.createDirectories(directory);
             this.storeId = StoreIdFile.readOrCreate(disk, randomness, isUsed());
-            this.stoppedInOrder = disk.exists(STOPPED) && versionIn(STOPPED) == formatVersion;
+            this.stoppedInOrder = disk.exists(STOPPED) && versionIn(disk, STOPPED) == formatVersion;
             if (disk.exists(STOPPED) && !stoppedInOrder) {
                 LOG.warn("LMQ119 A marker is damaged and is ignored [file={} offset=0]", disk.describe(STOPPED));
             }
@@ -71,6 +78,33 @@ public final class DataDirectory implements AutoCloseable {
             unlock();
             throw e;
         }
+    }
+
+    /** Reads the format version without locking; returns -1 if the file is missing or corrupt. */
+    public static int readFormatVersion(Disk disk) {
+        return disk.exists(FORMAT) ? versionIn(disk, FORMAT) : -1;
+    }
+
+    /**
+     * Rejects a directory that this release cannot open, and writes nothing.
+     *
+     * @throws StoreException NEEDS_UPGRADE, UNSUPPORTED_FORMAT
+     */
+    public static void requireSupportedFormat(Disk disk) {
+        int version = readFormatVersion(disk);
+        if (version < 0 || (version >= OLDEST_VERSION && version <= CURRENT_VERSION)) return;
+        String detail = version == UPGRADING_VERSION
+                ? "its upgrade was interrupted"
+                : "it has version " + version + ", this release reads " + OLDEST_VERSION + " to " + CURRENT_VERSION;
+        StoreError error = version <= CONVERTIBLE_VERSION ? StoreError.NEEDS_UPGRADE : StoreError.UNSUPPORTED_FORMAT;
+        throw new StoreException(error, disk.describe(FORMAT), 0, detail, null);
+    }
+
+    /** Sets {@link #UPGRADING_VERSION}, atomically and durably. The caller holds the lock. */
+    public static void markUpgrading(Disk disk) {
+        writeVersion(disk, FORMAT + ".new", UPGRADING_VERSION);
+        disk.rename(FORMAT + ".new", FORMAT);
+        disk.syncDirectory("");
     }
 
     public Disk disk() {
@@ -125,14 +159,12 @@ public final class DataDirectory implements AutoCloseable {
             writeVersion(FORMAT);
             return;
         }
-        int version = versionIn(FORMAT);
-        if (version >= OLDEST_VERSION && version <= CURRENT_VERSION) {
+        requireSupportedFormat(disk);
+        int version = versionIn(disk, FORMAT);
+        if (version >= 0) {
             formatVersion = version;
             return;
         }
-        if (version >= 0)
-            throw unsupported(
-                    "it has version " + version + ", this release reads " + OLDEST_VERSION + " to " + CURRENT_VERSION);
         if (isUsed()) { // otherwise it was torn at the very first start
             LOG.error(
                     "LMQ120 A file is damaged and is written again, since every log segment names its version too"
@@ -143,7 +175,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Reads the version in a file; returns -1 when the file is damaged. */
-    private int versionIn(String path) {
+    private static int versionIn(Disk disk, String path) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         try (DiskFile file = disk.open(path, false)) {
             if (file.read(bytes, 0) != BYTES) return -1;
@@ -153,8 +185,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void writeVersion(String path) {
+        writeVersion(disk, path, formatVersion);
+    }
+
+    private static void writeVersion(Disk disk, String path, int version) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-        bytes.putInt(MAGIC, MAGIC_VALUE).putInt(VERSION, formatVersion);
+        bytes.putInt(MAGIC, MAGIC_VALUE).putInt(VERSION, version);
         bytes.putInt(CRC, checksum(bytes));
         try (DiskFile file = disk.open(path, true)) {
             file.write(bytes.clear(), 0);

@@ -45,6 +45,8 @@ public enum StoreError {
     UNSUPPORTED_FORMAT(
             "the data directory was written in a format that this version does not read",
             "start the version that wrote it, or export and import its messages"),
+    NEEDS_UPGRADE(
+            "the data directory must be converted before this release can open it", "run: larchmq upgrade --data DIR"),
     ENTRY_TOO_LARGE(
             "the entry is larger than the log accepts",
             "send a smaller message, or raise the maximum entry size (at most a quarter of the segment size)"),
