@@ -55,6 +55,12 @@ public class LarchConnectionFactory
         this(LarchUri.parse(Releases.checked(uri)));
     }
 
+    /** @deprecated pass the URI as a string */
+    @Deprecated
+    public LarchConnectionFactory(org.larchmq.jms.options.LarchUri uri) {
+        this(uri.text(true));
+    }
+
     LarchConnectionFactory(LarchUri uri) {
         this(uri, new SaltedPasswords());
     }

@@ -56,7 +56,19 @@ public class LarchObjectFactory implements ObjectFactory {
         if (type.equals(LarchTopic.class.getName()) || type.equals(API + "Topic")) {
             return new LarchTopic(physicalName(reference, true));
         }
-        return null;
+        return deprecatedDestination(reference);
+    }
+
+    /** Returns null for any other type. */
+    @SuppressWarnings("deprecation")
+    private static Object deprecatedDestination(Reference reference) throws NamingException {
+        return switch (reference.getClassName()) {
+            case "org.larchmq.jms.message.LarchQueue" ->
+                new org.larchmq.jms.message.LarchQueue(physicalName(reference, false));
+            case "org.larchmq.jms.message.LarchTopic" ->
+                new org.larchmq.jms.message.LarchTopic(physicalName(reference, true));
+            default -> null;
+        };
     }
 
     private static boolean isFactory(String type) {

@@ -47,6 +47,12 @@ public class LarchXAConnectionFactory extends LarchConnectionFactory
         associations = new Associations();
     }
 
+    /** @deprecated pass the URI as a string */
+    @Deprecated
+    public LarchXAConnectionFactory(org.larchmq.jms.options.LarchUri uri) {
+        this(uri.text(true));
+    }
+
     LarchXAConnectionFactory(LarchUri uri) {
         super(uri);
         associations = new Associations();

@@ -86,6 +86,8 @@ class ArchitectureTest {
             INTERNAL + "transaction",
             INTERNAL + "session",
             "org.larchmq.jms.extension",
+            "org.larchmq.jms.message",
+            "org.larchmq.jms.options",
             "org.larchmq.jms");
 
     @Test

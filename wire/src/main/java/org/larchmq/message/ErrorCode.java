@@ -7,7 +7,8 @@ import java.util.Map;
  * Says why a request was refused. The number travels on the wire and never changes its meaning; the text beside it
  * names the object and what to do next. Applications see {@link #text()} as {@code JMSException.getErrorCode()}.
  */
-public enum ErrorCode {
+@SuppressWarnings("deprecation")
+public enum ErrorCode implements org.larchmq.wire.ErrorCode {
     OK(0),
     /** The peer broke the protocol: a bug or a stranger; the connection is closed. */
     PROTOCOL(1),

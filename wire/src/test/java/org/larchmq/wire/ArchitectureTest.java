@@ -1,5 +1,7 @@
 package org.larchmq.wire;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -42,7 +44,11 @@ class ArchitectureTest {
         var production = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages(user);
-        classes().should().onlyDependOnClassesThat().resideInAnyPackage(used).check(production);
+        // ErrorCode implements its deprecated former name
+        classes()
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(used).or(name("org.larchmq.wire.ErrorCode")))
+                .check(production);
     }
 
     /** No class name and no object graph of a stranger is ever read. */

@@ -37,6 +37,31 @@ public record BrokerSettings(
         Objects.requireNonNull(authenticator, "authenticator");
     }
 
+    /** @deprecated start from {@link #defaults} */
+    @Deprecated
+    public BrokerSettings(
+            Path dataDirectory,
+            Network network,
+            Store store,
+            Limits limits,
+            Redelivery redelivery,
+            boolean createDestinationsOnFirstUse,
+            Authenticator authenticator) {
+        this(
+                dataDirectory,
+                network,
+                TlsSettings.NONE,
+                store,
+                limits,
+                defaults(dataDirectory)
+                        .with(redelivery)
+                        .withCreateDestinationsOnFirstUse(createDestinationsOnFirstUse)
+                        .destinations(),
+                Schedule.DEFAULT,
+                HalfSettings.DEFAULT,
+                authenticator);
+    }
+
     public static BrokerSettings defaults(Path dataDirectory) {
         return new BrokerSettings(
                 dataDirectory,
@@ -100,6 +125,46 @@ public record BrokerSettings(
                 dataDirectory, network, tls, store, limits, destinations, schedule, transactional, changed);
     }
 
+    /** @deprecated use {@link #with(DestinationSetting, String)} */
+    @Deprecated
+    public BrokerSettings with(Redelivery changed) {
+        var delays = RedeliveryDelays.exponential(changed.delayMillis, changed.delayMultiplier, changed.maxDelayMillis);
+        return with(DestinationSettings.MAX_DELIVERIES, Integer.toString(changed.maxDeliveries))
+                .with(DestinationSettings.DEAD_LETTER_QUEUE, changed.deadLetterQueue)
+                .with(DestinationSettings.REDELIVERY_DELAYS, delays.text());
+    }
+
+    /**
+     * Describes the delays by the first two and the last, which is exact only if they grow exponentially.
+     *
+     * @deprecated use {@link #destinations()}
+     */
+    @Deprecated
+    public Redelivery redelivery() {
+        RedeliveryDelays delays = valueOf(DestinationSettings.REDELIVERY_DELAYS);
+        long first = Math.min(delays.after(1), Redelivery.MAX_MILLIS);
+        return new Redelivery(
+                valueOf(DestinationSettings.MAX_DELIVERIES),
+                valueOf(DestinationSettings.DEAD_LETTER_QUEUE),
+                first,
+                first == 0
+                        ? Redelivery.DEFAULT.delayMultiplier
+                        : Math.max(1, Math.min(100, (double) delays.after(2) / first)),
+                first == 0
+                        ? Redelivery.DEFAULT.maxDelayMillis
+                        : Math.min(delays.after(RedeliveryDelays.MOST), Redelivery.MAX_MILLIS));
+    }
+
+    private <T> T valueOf(DestinationSetting<T> setting) {
+        return setting.read(destinations.ofAll().getOrDefault(setting, setting.defaultText()));
+    }
+
+    /** @deprecated use {@link Destinations#createOnFirstUse()} */
+    @Deprecated
+    public boolean createDestinationsOnFirstUse() {
+        return destinations.createOnFirstUse();
+    }
+
     public BrokerSettings withCreateDestinationsOnFirstUse(boolean create) {
         return with(new Destinations(create, destinations.ofAll(), destinations.rules()));
     }
@@ -144,6 +209,28 @@ public record BrokerSettings(
             if (heartbeatMillis != 0) inRange("network.heartbeat", heartbeatMillis, 100, 3_600_000);
             inRange("network.sendWindow", sendWindowBytes, 64 << 10, 1 << 30);
             inRange("network.compression", compression, Compression.NONE, Compression.ALL);
+        }
+
+        /** With the default tuning. */
+        public Network(
+                String host,
+                int port,
+                int ioThreads,
+                int maxConnections,
+                int handshakeTimeoutMillis,
+                int heartbeatMillis,
+                int sendWindowBytes,
+                int compression) {
+            this(
+                    host,
+                    port,
+                    ioThreads,
+                    maxConnections,
+                    handshakeTimeoutMillis,
+                    heartbeatMillis,
+                    sendWindowBytes,
+                    compression,
+                    LoopTuning.DEFAULT);
         }
 
         /**
@@ -353,6 +440,30 @@ public record BrokerSettings(
 
         public Schedule {
             inRange("schedule.max", max, 0, 100_000_000);
+        }
+    }
+
+    /**
+     * Redelivery with exponential back-off, for all destinations.
+     *
+     * @deprecated use the {@code redelivery.*} settings of {@link DestinationSettings}
+     */
+    @Deprecated
+    public record Redelivery(
+            int maxDeliveries, String deadLetterQueue, long delayMillis, double delayMultiplier, long maxDelayMillis) {
+        public static final Redelivery DEFAULT = new Redelivery(10, "DLQ", 0, 2.0, 60_000);
+
+        private static final long MAX_MILLIS = 86_400_000;
+
+        public Redelivery {
+            inRange("redelivery.maxDeliveries", maxDeliveries, 1, 65_535);
+            Objects.requireNonNull(deadLetterQueue, "deadLetterQueue");
+            inRange("redelivery.delay", delayMillis, 0, MAX_MILLIS);
+            inRange("redelivery.maxDelay", maxDelayMillis, 0, MAX_MILLIS);
+            if (!(delayMultiplier >= 1 && delayMultiplier <= 100)) {
+                throw new IllegalArgumentException(
+                        "redelivery.delayMultiplier must be from 1 to 100, is " + delayMultiplier);
+            }
         }
     }
 

@@ -38,6 +38,17 @@ public record RedeliveryDelays(List<Long> millis) {
         return new RedeliveryDelays(millis);
     }
 
+    /** Returns {@code firstMillis * multiplier^n}, up to the maximum. */
+    public static RedeliveryDelays exponential(long firstMillis, double multiplier, long maxMillis) {
+        List<Long> delays = new ArrayList<>();
+        while (delays.size() < MOST) {
+            long delay = (long) Math.min(firstMillis * Math.pow(multiplier, delays.size()), (double) maxMillis);
+            delays.add(delay);
+            if (delay == maxMillis || firstMillis == 0 || multiplier == 1) break;
+        }
+        return new RedeliveryDelays(delays);
+    }
+
     /** Formats the delays as the value of {@code redelivery.delays}. */
     public String text() {
         return millis.stream().map(Units::duration).collect(Collectors.joining(", "));

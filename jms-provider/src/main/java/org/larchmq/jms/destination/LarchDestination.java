@@ -77,6 +77,7 @@ public abstract class LarchDestination implements Destination, Serializable, Ref
 
     @Override
     public boolean equals(Object other) {
+        if (other instanceof DestinationReference) return other.equals(this); // keeps equality symmetric
         return other instanceof LarchDestination that && kind == that.kind && name.equals(that.name);
     }
 

@@ -1,6 +1,5 @@
 package org.larchmq.server.config;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,16 +46,8 @@ final class DeprecatedSettings {
 
     /** Returns the equivalent value of {@code redelivery.delays}: delay * multiplier^n, up to the maximum. */
     String redeliveryDelays() {
-        long first = millis(DELAY);
-        long max = millis(MAX_DELAY);
-        double multiplier = multiplier();
-        List<Long> delays = new ArrayList<>();
-        while (delays.size() < RedeliveryDelays.MOST) {
-            long delay = (long) Math.min(first * Math.pow(multiplier, delays.size()), (double) max);
-            delays.add(delay);
-            if (delay == max || first == 0 || multiplier == 1) break;
-        }
-        return new RedeliveryDelays(delays).text();
+        return RedeliveryDelays.exponential(millis(DELAY), multiplier(), millis(MAX_DELAY))
+                .text();
     }
 
     private long millis(SettingKey key) {

@@ -1,0 +1,2 @@
+/** The deprecated destination classes of the first release, as immutable adapters to the current ones. */
+package org.larchmq.jms.message;

@@ -1,0 +1,109 @@
+package org.larchmq.server.compatibility;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists what applications may use of a built checkout, one fact per line. It reads class files and loads none. */
+final class JavaApi {
+    /** Marks a method that an application's own implementation must have. */
+    static final String REQUIRES = " requires ";
+
+    private static final List<String> MODULES = List.of("wire", "jms-provider", "embedded", "ra-adapter");
+    private static final String SETTINGS = "broker-core/target/classes/org/larchmq/broker/settings";
+    private static final Pattern PUBLIC = Pattern.compile(String.join(
+            "|",
+            "jms[.](?!internal).*",
+            "embedded[.].*",
+            "ra[.]([A-Z]|glassfish|outbound[.].*Factory).*",
+            "broker[.]settings[.](?!EditDistance).*",
+            "tls[.](TlsFiles|Password).*",
+            "(message|wire)[.](ErrorCode|DestinationKind|Compression)"));
+
+    private JavaApi() {}
+
+    public static void main(String[] arguments) {
+        of(Path.of(arguments[0])).forEach(System.out::println);
+    }
+
+    static SortedSet<String> of(Path checkout) {
+        List<Path> paths = Stream.concat(
+                        MODULES.stream().map(module -> module + "/target/classes"), Stream.of(SETTINGS))
+                .map(checkout::resolve)
+                .toList();
+        SortedSet<String> lines = new TreeSet<>();
+        for (JavaClass type : new ClassFileImporter()
+                .withImportOption(location -> !location.contains("/jms/internal/"))
+                .importPaths(paths)) {
+            if (isAccessible(type) && PUBLIC.matcher(name(type)).matches())
+                describe(type, fact -> lines.add(name(type) + fact));
+        }
+        return lines;
+    }
+
+    private static void describe(JavaClass type, Consumer<String> facts) {
+        facts.accept(type.isInterface() ? " interface" : " class");
+        boolean isExtensible = type.isInterface()
+                || (!type.getModifiers().contains(JavaModifier.FINAL)
+                        && type.getConstructors().stream().anyMatch(each -> isVisible(each.getModifiers())));
+        if (isExtensible) facts.accept(" extensible");
+        for (JavaClass supertype : type.getAllClassesSelfIsAssignableTo()) {
+            // the interfaces of the JDK's base classes differ between its versions
+            if (!supertype.equals(type)
+                    && isAccessible(supertype)
+                    && supertype
+                            .getName()
+                            .matches("org.larchmq.*|jakarta.jms.*|javax.*|.*(Serializable|Closeable|Exception)")) {
+                facts.accept(" is " + name(supertype));
+            }
+        }
+        for (JavaMember member : type.getAllMembers()) {
+            boolean isDeclared = member.getOwner().equals(type);
+            boolean isInherited = member.getOwner().getName().startsWith("org.larchmq.")
+                    && !member.getName().equals("<init>");
+            if (!(isDeclared || isInherited) || !isVisible(member.getModifiers())) continue;
+            String signature = signature(member);
+            if (signature.matches("(toString|hashCode|equals)[(].*|.*[.]internal[.].*")) continue;
+            facts.accept((member.getModifiers().contains(JavaModifier.STATIC) ? " static " : " has ") + signature);
+            if (isExtensible && isDeclared && member.getModifiers().contains(JavaModifier.ABSTRACT))
+                facts.accept(REQUIRES + signature);
+        }
+    }
+
+    private static String signature(JavaMember member) {
+        if (member instanceof JavaField field) return field.getName() + ": " + name(field.getRawType());
+        JavaCodeUnit code = (JavaCodeUnit) member;
+        return code.getName() + "(" + names(code.getRawParameterTypes()) + "): " + name(code.getRawReturnType())
+                + (code.getExceptionTypes().isEmpty() ? "" : " throws " + names(code.getExceptionTypes()));
+    }
+
+    private static boolean isAccessible(JavaClass type) {
+        return isVisible(type.getModifiers())
+                && type.getEnclosingClass().map(JavaApi::isAccessible).orElse(true);
+    }
+
+    private static boolean isVisible(Set<JavaModifier> modifiers) {
+        return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
+    }
+
+    private static String names(List<JavaClass> types) {
+        return types.stream().map(JavaApi::name).collect(Collectors.joining(", "));
+    }
+
+    private static String name(JavaClass type) {
+        if (type.isArray()) return name(type.getComponentType()) + "[]";
+        return type.getName().replace("org.larchmq.", "").replace("java.lang.", "");
+    }
+}
