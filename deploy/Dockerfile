@@ -2,8 +2,12 @@
 #   docker build -f deploy/Dockerfile -t larchmq:0.1.0-SNAPSHOT server/target/larchmq
 FROM eclipse-temurin:17-jre
 COPY . /opt/larchmq
+COPY deploy/container.yaml /opt/larchmq/conf/larchmq.yaml
 ENV PATH="/opt/larchmq/bin:$PATH"
-RUN larchmq share-classes --cluster && chmod a+r /opt/larchmq/lib/classes-* && install -d -o 10001 -g 10001 /var/lib/larchmq
+# Mode 1777 lets any uid create its data directory.
+RUN larchmq share-classes --cluster && chmod -R a+rX /opt/larchmq && install -d -o 10001 -g 10001 -m 1777 /var/lib/larchmq
 USER 10001:10001
+VOLUME /var/lib/larchmq
+EXPOSE 5680 5681 5683
 ENTRYPOINT ["larchmq"]
 CMD ["start", "--data", "/var/lib/larchmq/data"]

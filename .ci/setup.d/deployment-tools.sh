@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The tools that check the alerts, the chart, the compose file and the container's entry point.
-apt_install iproute2 curl
+apt_install iproute2 curl socat python3-yaml
 PATH=$PATH:$PWD/target/prometheus/usr/bin:$PWD/target/deployment-tools/bin
 if ! type promtool >/dev/null 2>&1; then
     # unpacked, not installed: up to Debian 12 it comes in the package that starts a Prometheus server

@@ -28,6 +28,7 @@ metadata:
     app.kubernetes.io/instance: larchmq
 data:
   BOOTSTRAP: "false"
+  MAINTENANCE: ""
 
 ---
 # Source: larchmq/templates/services.yaml
@@ -47,12 +48,13 @@ spec:
     app.kubernetes.io/name: larchmq
     app.kubernetes.io/instance: larchmq
   ports:
+    - {name: admin, port: 5681}
     - {name: links, port: 5682}
     - {name: clients, port: 5683}
     - {name: jgroups, port: 5684}
 ---
 # Source: larchmq/templates/services.yaml
-# Where clients begin. Any broker sends them on to the leader.
+# The address for clients. Any broker redirects them to the leader.
 apiVersion: v1
 kind: Service
 metadata:
@@ -102,12 +104,13 @@ spec:
       nodeSelector: {}
       tolerations: []
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -123,6 +126,12 @@ spec:
             - sh
             - -ec
             - |
+              case " $MAINTENANCE " in *" ${POD##*-} "*)
+                echo "Maintenance mode: the broker is not started. Its data is in /var/lib/larchmq/data."
+                trap 'exit 0' TERM
+                sleep infinity & wait
+                exit ;;
+              esac
               install -D -m 600 /etc/larchmq/users/users.yaml /tmp/users.yaml
               case "$BOOTSTRAP $POD" in true*-0) set -- --bootstrap "$@" ;; esac
               exec larchmq start "$@"
@@ -130,6 +139,8 @@ spec:
           args:
             - --data=/var/lib/larchmq/data
             - --host=0.0.0.0
+            - --set=admin.host=0.0.0.0
+            - --set=admin.port=5681
             - --cluster=larchmq
             - --set=cluster.replicas=3
             - --set=cluster.advertise=$(POD).larchmq-brokers.default.svc.cluster.local
@@ -149,20 +160,19 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             # A pod comes back with another address, and Java would remember the old one for 30 s.
             - name: LARCHMQ_JAVA_OPTS
-              value: -Dsun.net.inetaddr.ttl=2
+              value: "-Dsun.net.inetaddr.ttl=2"
           ports:
+            - {name: admin, containerPort: 5681}
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
-          # Ready means in step and voting, so that neither an update nor an eviction takes the next broker too early.
-          # There is no liveness probe: a broker that cannot go on ends its process.
+          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
+          # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
-            exec:
-              command: [larchmq, cluster, ready, --voting, --data=/var/lib/larchmq/data]
-            periodSeconds: 15
-            # The probe starts a JVM. If a busy node makes it time out, a healthy broker leaves the service for clients.
-            timeoutSeconds: 60
-            failureThreshold: 2
+            httpGet: {path: /health/voting, port: admin, scheme: HTTPS}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 3
           resources:
             limits:
               memory: 2Gi
@@ -171,8 +181,10 @@ spec:
               memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/larchmq}
             - {name: tls, mountPath: /etc/larchmq/tls, readOnly: true}

@@ -39,3 +39,41 @@ tolerations: []
 
 # Further settings of docs/reference/configuration.md, as texts, such as limits.maxMessage: 16MiB
 settings: {}
+
+# Ordinals of the pods that start without a broker, for `cluster recover`, `repair` or a restore, such as [0, 2].
+# A pod reads this only when it starts: delete it after a change.
+maintenance: []
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+# The label app.kubernetes.io/name, and the name of the cluster and its objects (by default the release name).
+# Neither can change after the installation.
+nameOverride: ""
+fullnameOverride: ""
+
+# JVM options of the broker, such as -Xmx1g
+javaOptions: ""
+
+podAnnotations: {}
+podLabels: {}
+serviceAnnotations: {}
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Where the platform assigns the ids, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}

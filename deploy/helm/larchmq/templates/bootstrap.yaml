@@ -2,8 +2,9 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "larchmq.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "larchmq.labels" . | nindent 4 }}
 data:
   BOOTSTRAP: {{ .Values.bootstrap | quote }}
+  MAINTENANCE: {{ join " " .Values.maintenance | quote }}

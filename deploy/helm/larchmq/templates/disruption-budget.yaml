@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "larchmq.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "larchmq.labels" . | nindent 4 }}
 spec:

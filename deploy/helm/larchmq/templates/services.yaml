@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-brokers
+  name: {{ include "larchmq.name" . }}-brokers
   namespace: {{ .Release.Namespace }}
   labels: {{- include "larchmq.labels" . | nindent 4 }}
 spec:
@@ -10,17 +10,21 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "larchmq.labels" . | nindent 4 }}
   ports:
+    - {name: admin, port: 5681}
     - {name: links, port: 5682}
     - {name: clients, port: 5683}
     - {name: jgroups, port: 5684}
 ---
-# Where clients begin. Any broker sends them on to the leader.
+# The address for clients. Any broker redirects them to the leader.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "larchmq.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "larchmq.labels" . | nindent 4 }}
+  {{- with .Values.serviceAnnotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   selector: {{- include "larchmq.labels" . | nindent 4 }}
   ports:

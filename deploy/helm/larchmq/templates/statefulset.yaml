@@ -1,16 +1,16 @@
 {{- $domain := include "larchmq.domain" . }}
 {{- $seeds := list }}
 {{- range until (int .Values.replicas) }}
-{{- $seeds = append $seeds (printf "%s-%d.%s:5682" $.Release.Name . $domain) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s:5682" (include "larchmq.name" $) . $domain) }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "larchmq.name" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "larchmq.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ .Release.Name }}-brokers
+  serviceName: {{ include "larchmq.name" . }}-brokers
   replicas: {{ .Values.replicas }}
   # No broker is ready without a majority, so all start together. Updates still go one by one.
   podManagementPolicy: Parallel
@@ -21,6 +21,12 @@ spec:
   template:
     metadata:
       labels: {{- include "larchmq.labels" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
@@ -28,13 +34,7 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{- required "podSecurityContext is missing: upgrade with --reset-then-reuse-values" .Values.podSecurityContext | toYaml | nindent 8 }}
       {{- if .Values.spreadOver }}
       affinity:
         podAntiAffinity:
@@ -50,6 +50,12 @@ spec:
             - sh
             - -ec
             - |
+              case " $MAINTENANCE " in *" ${POD##*-} "*)
+                echo "Maintenance mode: the broker is not started. Its data is in /var/lib/larchmq/data."
+                trap 'exit 0' TERM
+                sleep infinity & wait
+                exit ;;
+              esac
               install -D -m 600 /etc/larchmq/users/users.yaml /tmp/users.yaml
               case "$BOOTSTRAP $POD" in true*-0) set -- --bootstrap "$@" ;; esac
               exec larchmq start "$@"
@@ -57,7 +63,9 @@ spec:
           args:
             - --data=/var/lib/larchmq/data
             - --host=0.0.0.0
-            - --cluster={{ .Release.Name }}
+            - --set=admin.host=0.0.0.0
+            - --set=admin.port=5681
+            - --cluster={{ include "larchmq.name" . }}
             - --set=cluster.replicas={{ .Values.replicas }}
             - --set=cluster.advertise=$(POD).{{ $domain }}
             - --set=cluster.members=*.{{ $domain }}
@@ -72,37 +80,39 @@ spec:
             - {{ printf "--set=%s=%v" $name $value | quote }}
             {{- end }}
           envFrom:
-            - configMapRef: {name: {{ .Release.Name }}}
+            - configMapRef: {name: {{ include "larchmq.name" . }}}
           env:
             - name: POD
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             # A pod comes back with another address, and Java would remember the old one for 30 s.
             - name: LARCHMQ_JAVA_OPTS
-              value: -Dsun.net.inetaddr.ttl=2
+              value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" (.Values.javaOptions | default "") | trim | quote }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
+            - {name: admin, containerPort: 5681}
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
-          # Ready means in step and voting, so that neither an update nor an eviction takes the next broker too early.
-          # There is no liveness probe: a broker that cannot go on ends its process.
+          # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
+          # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:
-            exec:
-              command: [larchmq, cluster, ready, --voting, --data=/var/lib/larchmq/data]
-            periodSeconds: 15
-            # The probe starts a JVM. If a busy node makes it time out, a healthy broker leaves the service for clients.
-            timeoutSeconds: 60
-            failureThreshold: 2
+            httpGet: {path: /health/voting, port: admin, scheme: HTTPS}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/larchmq}
             - {name: tls, mountPath: /etc/larchmq/tls, readOnly: true}
             - {name: users, mountPath: /etc/larchmq/users, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: tls
           secret: {secretName: {{ .Values.tlsSecret }}}
@@ -110,6 +120,9 @@ spec:
           secret: {secretName: {{ .Values.usersSecret }}}
         - name: tmp
           emptyDir: {}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -15,6 +15,10 @@ network:
   ## that is 0.
   # tlsPort: auto
 
+  ## Allow connections from other machines without TLS, for development or a service mesh. Clients
+  ## must authenticate; cluster ports without TLS trust every peer.
+  # allowPlaintext: false
+
   ## Allows remote connections without TLS, and without authentication if security.anonymous is true.
   ## For trusted networks only.
   # insecure: false

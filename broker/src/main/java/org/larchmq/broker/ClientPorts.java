@@ -40,9 +40,12 @@ final class ClientPorts implements AutoCloseable {
                 new InetSocketAddress(plainHost, settings.network().port());
         if (!address.getAddress().isLoopbackAddress()) {
             LOG.warn(
-                    "LMQ401 network.insecure is true: every machine that reaches {} can read and change all messages. Remedy: set"
-                            + " tls.certificate and tls.key, and security.anonymous to false",
-                    plainHost);
+                    "LMQ401 TLS IS NOT REQUIRED on {}: {}. Remedy: set tls.certificate and tls.key, and security.anonymous to false",
+                    plainHost,
+                    settings.authenticator().letsAnyoneIn()
+                            ? "with network.insecure, every machine that reaches it can read and change all messages"
+                            : "clients must authenticate, but the network can read and change their traffic,"
+                                    + " and cluster ports without TLS trust every peer");
         }
         Listener plain = listen(address, "network.port", loops, null);
         if (!settings.tls().isOn()) return new ClientPorts(plainHost, plain, null, null);
@@ -80,7 +83,8 @@ final class ClientPorts implements AutoCloseable {
         if (isAnonymous) missing.add("a login for everybody (security.anonymous: false)");
         throw new BrokerStartException(
                 "network.host '" + host + "' is reachable from other machines, which needs "
-                        + String.join(" and ", missing) + ". Remedy: set that, or listen on 127.0.0.1",
+                        + String.join(" and ", missing) + ". Remedy: set that, or listen on 127.0.0.1."
+                        + " For development or a service mesh, set network.allowPlaintext",
                 null);
     }
 

@@ -8,6 +8,7 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.process.Administration;
 import org.larchmq.server.process.BrokerProcess;
+import org.larchmq.server.security.InitialUser;
 import org.larchmq.server.security.LocalSecret;
 import org.larchmq.server.security.Security;
 import picocli.CommandLine.Command;
@@ -41,6 +42,11 @@ final class StartCommand implements Callable<Integer> {
         Configuration configuration = settings.load(cluster.settings());
         Optional<ClusterSettings> member = cluster.of(configuration);
         data.usable();
+        try {
+            InitialUser.create(configuration.usersFile(data.directory()), System.getenv());
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCodes.USAGE, e.getMessage(), e);
+        }
         LocalSecret secret = LocalSecret.random();
         try (Security authenticator =
                 new Security(configuration.security(data.directory()), secret, member.isPresent())) {

@@ -72,10 +72,12 @@ public record AdminSettings(String host, int port, boolean mayDeviate, boolean t
         boolean tls = values.apply(TLS) instanceof Boolean chosen ? chosen : isExposed && hasCertificate;
         if (tls && !hasCertificate)
             throw new IllegalArgumentException("admin.tls needs tls.certificate, and that is not set");
-        if (isExposed && !tls && !(Boolean) values.apply(SettingKeys.INSECURE)) {
+        boolean allowsPlaintext =
+                (Boolean) values.apply(SettingKeys.INSECURE) || (Boolean) values.apply(SettingKeys.ALLOW_PLAINTEXT);
+        if (isExposed && !tls && !allowsPlaintext) {
             throw new IllegalArgumentException(
                     "admin.host must be a loopback address unless there is TLS (tls.certificate and admin.tls)"
-                            + " or network.insecure is true");
+                            + " or network.allowPlaintext is true");
         }
         ToLongFunction<SettingKey> threshold = key -> {
             long value = (Long) values.apply(key);

@@ -118,7 +118,21 @@ public final class Configuration {
         for (Given setting : given) configuration.put(setting.name(), setting.text(), setting.origin());
         configuration.translateRedeliveryBackOff();
         configuration.raiseShortHeartbeat();
+        configuration.requireLoginForPlaintext();
         return configuration;
+    }
+
+    private void requireLoginForPlaintext() {
+        if (!isOn(SettingKeys.ALLOW_PLAINTEXT) || !anonymousAllowed()) return;
+        Origin anonymous = values.get(SettingKeys.ANONYMOUS).value().origin();
+        if (!anonymous.equals(Origin.DEFAULT)) {
+            throw new ConfigException(anonymous + ": security.anonymous is true, but network.allowPlaintext requires"
+                    + " authentication. Remedy: remove one of the two settings");
+        }
+        put(
+                SettingKeys.ANONYMOUS,
+                "false",
+                values.get(SettingKeys.ALLOW_PLAINTEXT).value().origin());
     }
 
     /** Deprecated settings and values that are in use, each with its origin and replacement. */
@@ -297,7 +311,7 @@ public final class Configuration {
     }
 
     private TlsSettings tls(Path dataDirectory) {
-        boolean insecure = isOn(SettingKeys.INSECURE);
+        boolean insecure = isOn(SettingKeys.INSECURE) || isOn(SettingKeys.ALLOW_PLAINTEXT);
         Path certificate = file(SettingKeys.TLS_CERTIFICATE, dataDirectory);
         int port = tlsPort(certificate != null);
         if (certificate == null) {

@@ -48,6 +48,12 @@ public final class SettingKeys {
             WHOLE_NUMBER,
             "network.port + 3, or any free port if that is 0",
             "TLS port for clients, when tls.certificate is set.");
+    static final SettingKey ALLOW_PLAINTEXT = key(
+            "network.allowPlaintext",
+            SWITCH,
+            false,
+            "Allow connections from other machines without TLS, for development or a service mesh. Clients must authenticate;"
+                    + " cluster ports without TLS trust every peer.");
     static final SettingKey INSECURE = key(
             "network.insecure",
             SWITCH,

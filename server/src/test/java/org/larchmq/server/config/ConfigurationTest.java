@@ -54,6 +54,7 @@ class ConfigurationTest {
         texts.put("network.host", "127.0.0.9");
         texts.put("network.port", "1001");
         texts.put("network.tlsPort", "1012");
+        texts.put("network.allowPlaintext", "true");
         texts.put("network.insecure", "true");
         texts.put("network.ioThreads", "102");
         texts.put("network.poll", "false");
