@@ -70,6 +70,7 @@ final class ChildProcess implements AutoCloseable {
 
     /** SIGKILL: the process cannot do anything about it. Returns when it is gone. */
     void kill() throws InterruptedException {
+        killDescendants();
         process.toHandle().destroyForcibly(); // Process.destroy would close the stream that we still read
         process.waitFor();
     }
@@ -82,8 +83,17 @@ final class ChildProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        killDescendants();
         process.toHandle().destroyForcibly();
         process.onExit().join();
+    }
+
+    /** On Windows the JVM is a child of the launcher script. */
+    private void killDescendants() {
+        for (ProcessHandle child : process.descendants().toList()) {
+            if (child.destroyForcibly())
+                child.onExit().completeOnTimeout(child, 10, TimeUnit.SECONDS).join();
+        }
     }
 
     private String next() throws InterruptedException {

@@ -39,7 +39,7 @@ public final class ClassArchive {
             Map<String, String> recording = Map.of(JAVA_OPTIONS, options);
             ChildProcess recorded = forCluster ? serveInCluster(sandbox, recording) : serveAlone(sandbox, recording);
             sandbox.command("overview", Map.of("JDK_JAVA_OPTIONS", "-XX:DumpLoadedClassList=" + CLASS_LIST));
-            recorded.stop(Sandbox.PATIENCE_SECONDS);
+            sandbox.stop(recorded);
             // Java 17 leaves picocli's old class files out of an archive that is recorded at an exit
             sandbox.java(
                             "the recording of classes",

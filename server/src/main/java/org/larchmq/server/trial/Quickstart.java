@@ -60,7 +60,7 @@ public final class Quickstart {
         tell("The third program, run again, received orders " + numbers(after) + ", and then the queue was empty.\n"
                 + redeliveries(after));
 
-        again.stop(Sandbox.PATIENCE_SECONDS);
+        sandbox.stop(again);
         out.println("\nAll " + ORDERS + " orders arrived; none is missing, and no acknowledged one was redelivered.");
         out.println("Next: `./larchmq start --data ./data`, and the first program in README.md.");
         out.flush();

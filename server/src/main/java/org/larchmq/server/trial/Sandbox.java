@@ -1,5 +1,6 @@
 package org.larchmq.server.trial;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,10 @@ final class Sandbox implements AutoCloseable {
     /** The data directory of {@link #startBroker(Map)}. */
     static final String DATA = "data";
 
+    /** An empty configuration file: with the installation's settings, a demo broker could join a real cluster. */
+    private static final String NO_SETTINGS = "defaults.yaml";
+
+    private static final boolean WINDOWS = File.separatorChar == '\\';
     private static final String READY = "LarchMQ ready on ";
 
     private final Path home;
@@ -37,6 +42,7 @@ final class Sandbox implements AutoCloseable {
         this.home = home;
         try {
             directory = Files.createTempDirectory("larchmq-" + name + "-");
+            Files.createFile(directory.resolve(NO_SETTINGS));
         } catch (IOException e) {
             throw new TrialException("no temporary directory can be made: " + e.getMessage(), e);
         }
@@ -56,12 +62,7 @@ final class Sandbox implements AutoCloseable {
     /** Starts a broker on a directory, with options of the command line. */
     ChildProcess startBroker(Path data, List<String> options, Map<String, String> environment) {
         List<String> command = new ArrayList<>(List.of(
-                home.resolve("bin/larchmq").toString(),
-                "start",
-                "--data",
-                data.toString(),
-                "--set",
-                "store.flush=sync"));
+                launcher(), "start", "--config", NO_SETTINGS, "--data", data.toString(), "--set", "store.flush=sync"));
         command.addAll(options);
         return child("the broker on " + data.getFileName(), command, environment);
     }
@@ -74,9 +75,19 @@ final class Sandbox implements AutoCloseable {
     /** Runs a command to its end, against the broker on {@link #DATA}. */
     void command(String words, Map<String, String> environment) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of(words.split(" ")));
-        command.add(0, home.resolve("bin/larchmq").toString());
+        command.add(0, launcher());
         command.addAll(List.of("--data", DATA));
         child("larchmq " + words, command, environment).awaitSuccess(PATIENCE_SECONDS);
+    }
+
+    /** Shuts down the broker on {@link #DATA} gracefully. Windows has no signal for that. */
+    void stop(ChildProcess broker) throws InterruptedException {
+        if (WINDOWS) command("stop --force", Map.of());
+        broker.stop(PATIENCE_SECONDS);
+    }
+
+    private String launcher() {
+        return home.resolve(WINDOWS ? "bin/larchmq.cmd" : "bin/larchmq").toString();
     }
 
     /** Runs a sample program to its end; returns the lines that it printed. */
@@ -86,7 +97,7 @@ final class Sandbox implements AutoCloseable {
 
     /** Starts a sample program. */
     ChildProcess startSample(String program, String... arguments) {
-        String classPath = home.resolve("client") + "/*:" + home.resolve("samples") + "/*";
+        String classPath = home.resolve("client") + "/*" + File.pathSeparator + home.resolve("samples") + "/*";
         List<String> command = new ArrayList<>(List.of(
                 "-Xshare:auto", "-XX:TieredStopAtLevel=1", "-cp", classPath, "org.larchmq.samples.orders." + program));
         command.addAll(List.of(arguments));
@@ -104,6 +115,9 @@ final class Sandbox implements AutoCloseable {
         if (cleanedUp) throw new TrialException("it was interrupted");
         Path errors = directory.resolve("errors-" + children.size() + ".log");
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment()
+                .keySet()
+                .removeIf(key -> key.startsWith("LARCHMQ_SET_") || key.startsWith("LARCHMQ_INITIAL_"));
         builder.environment().putAll(environment);
         ChildProcess child = ChildProcess.start(name, builder, errors);
         children.add(child);

@@ -232,7 +232,7 @@ public final class NioDisk implements Disk {
                 lock = tryLock(channel, readOnly);
             }
             if (lock == null) {
-                String holder = readText(channel);
+                String holder = readHolder(channel);
                 channel.close();
                 throw new StoreException(
                         StoreError.ALREADY_LOCKED,
@@ -249,7 +249,7 @@ public final class NioDisk implements Disk {
                         file);
             }
             writeHolder(channel);
-            reserve.keep(); // a broker begins to run here
+            if (canOpenDirectories(root)) reserve.keep(); // a broker begins to run here
             return () -> {
                 reserve.close();
                 channel.close();
@@ -287,8 +287,13 @@ public final class NioDisk implements Disk {
         return resolve(path).toString();
     }
 
+    /** Java cannot open a directory on Windows. There, directory changes rely on the file system's journal. */
+    private static boolean canOpenDirectories(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
     private void sync(Path directory) {
-        if (readOnly) return;
+        if (readOnly || !canOpenDirectories(directory)) return;
         run(directory.toString(), () -> {
             try (FileChannel channel = reserve.open(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
                 flush(channel, directory);
@@ -322,6 +327,14 @@ public final class NioDisk implements Disk {
             return channel.tryLock(0, Long.MAX_VALUE, shared);
         } catch (OverlappingFileLockException heldByThisProcess) {
             return null;
+        }
+    }
+
+    private static String readHolder(FileChannel channel) {
+        try {
+            return readText(channel);
+        } catch (IOException e) {
+            return ""; // on Windows, the holder's lock also prevents reading
         }
     }
 
