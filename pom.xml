@@ -44,6 +44,8 @@
     <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
     <excludedGroups>integration,soak</excludedGroups>
     <soak>false</soak>
+    <!-- more JVMs than CPUs on a small machine: many tests wait for timeouts and elections -->
+    <forkCount>3</forkCount>
     <!-- each module has its own -->
     <automatic.module.name>org.larchmq</automatic.module.name>
 
@@ -139,6 +141,8 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
           <configuration>
             <argLine>-Xmx1g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
+            <forkCount>${forkCount}</forkCount>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><java.awt.headless>true</java.awt.headless><soak>${soak}</soak></systemPropertyVariables>
           </configuration>

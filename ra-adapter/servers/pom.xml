@@ -13,6 +13,8 @@
   <description>Tests of the resource adapter in real servers, which Maven fetches; part of the build with -Pservers</description>
 
   <properties>
+    <!-- the tests share one installation of each server -->
+    <forkCount>1</forkCount>
     <arquillian.version>1.10.0.Final</arquillian.version>
     <h2.version>2.3.232</h2.version>
     <artemis.version>2.40.0</artemis.version>

@@ -7,7 +7,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.BufferedReader;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +68,7 @@ class KeepAliveTest {
                         System.getProperty("java.class.path"),
                         ListenerMain.class.getName(),
                         "tcp://localhost:" + broker.port() + "?keepAlive=true")
-                .redirectError(new File("/dev/null"))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (Connection connection = connect("tcp://localhost:%d");
                 BufferedReader said = program.inputReader()) {

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed distribution, through its script. */
@@ -78,6 +81,7 @@ class DistributionIT {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tests the shell script")
     void aBrokerRunsFromAnyDirectoryThroughASymbolicLink() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("larchmq"), HOME.resolve("bin/larchmq"));
         ProcessBuilder builder = new ProcessBuilder(
@@ -95,6 +99,7 @@ class DistributionIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the locale C.UTF-8")
     void aPathBeyondAsciiIsUsedUnderThePlainLocale() throws Exception {
         String script = "name=$(printf 'd\\303\\244ta') && exec '" + HOME.resolve("bin/larchmq")
                 + "' start --port 0 --data \"$name\"";
@@ -111,6 +116,7 @@ class DistributionIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a FIFO of 64 KiB")
     void aLogThatNobodyReadsDoesNotKeepItFromStopping() throws Exception {
         String script = "mkfifo pipe && exec 3<>pipe && head -c 65536 /dev/zero >&3 && exec '"
                 + HOME.resolve("bin/larchmq") + "' start --port 0 --data data 2>&3";
@@ -133,6 +139,7 @@ class DistributionIT {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tests the shell script")
     void aJavaThatIsTooOldOrMissingIsNamed() throws Exception {
         Path old = directory.resolve("java8");
         Files.createDirectories(old.resolve("bin"));
@@ -221,7 +228,8 @@ class DistributionIT {
 
     private LarchProcess larchmq(Map<String, String> environment, String... arguments) throws IOException {
         List<String> command =
-                new ArrayList<>(List.of(HOME.resolve("bin/larchmq").toString()));
+                new ArrayList<>(List.of(HOME.resolve(OS.WINDOWS.isCurrentOs() ? "bin/larchmq.cmd" : "bin/larchmq")
+                        .toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.directory(directory.toFile());

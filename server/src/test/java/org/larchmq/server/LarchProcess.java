@@ -1,5 +1,7 @@
 package org.larchmq.server;
 
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.condition.OS;
 
 /** A command of LarchMQ in a process of its own, for tests. Every wait is bounded; closing it kills the process. */
 public final class LarchProcess implements AutoCloseable {
@@ -103,6 +106,7 @@ public final class LarchProcess implements AutoCloseable {
     }
 
     public void terminate() {
+        assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows has no SIGTERM");
         process.toHandle().destroy(); // Process.destroy would close the stream that we still read
     }
 

@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runner with the distribution and jars that stand in for the TCK's. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the runner is a shell script")
 class TckRunnerIT {
     private static final Path HOME =
             Path.of("..", "server", "target", "larchmq").toAbsolutePath().normalize();

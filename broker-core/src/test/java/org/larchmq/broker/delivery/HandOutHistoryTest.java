@@ -64,7 +64,12 @@ class HandOutHistoryTest {
 
     static List<Integer> seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", 200))
+        int regressionSeed = 847;
+        return IntStream.concat(
+                        IntStream.of(regressionSeed),
+                        IntStream.range(
+                                first,
+                                first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 1_000 : 30)))
                 .boxed()
                 .toList();
     }

@@ -2,11 +2,13 @@ package org.larchmq.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.shard.ShardCrashRun.Mutant;
 import org.larchmq.checker.Verdict;
 import org.larchmq.store.io.SimulatedDisk.Fault;
@@ -34,8 +36,17 @@ class ShardCrashTest {
         assertThat(counts.faults()).isGreaterThan(counts.crashes / 5);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {147, 237, 1032, 3259, 22009, 61908, 120357})
+    void regressionSeedsPass(long seed) {
+        for (DiskTrouble trouble : List.of(DiskTrouble.NONE, DiskTrouble.ANYWHERE)) {
+            Verdict verdict = run(seed, Mutant.NONE, trouble, new CrashCounts());
+            assertThat(verdict.passed()).as(verdict::report).isTrue();
+        }
+    }
+
     private static CrashCounts live(DiskTrouble trouble) {
-        int runs = Integer.getInteger("larchmq.shard.runs", 200);
+        int runs = Integer.getInteger("larchmq.shard.runs", Boolean.getBoolean("soak") ? 2_000 : 40);
         long firstSeed = Long.getLong("larchmq.shard.seed", 1);
         CrashCounts counts = new CrashCounts();
         for (long seed = firstSeed; seed < firstSeed + runs; seed++) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.checker.HistoryRecord;
 
 /**
@@ -11,9 +13,9 @@ import org.larchmq.checker.HistoryRecord;
  * {@code -Dsimulation.first=S} begins at one.
  */
 class BrokersInStormsTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", Boolean.getBoolean("soak") ? 10_000 : 100);
     private static final long FIRST = Long.getLong("simulation.first", 1);
-    private static final int REPLAYED_SEEDS = 12;
+    private static final int REPLAYED_SEEDS = Boolean.getBoolean("soak") ? 50 : 8;
     /** So many seeds meet everything that is counted. */
     private static final int ENOUGH_SEEDS = 100;
 
@@ -23,6 +25,21 @@ class BrokersInStormsTest {
         System.out.print(simulation);
         simulation.requireNoBadSeed();
         if (SEEDS >= ENOUGH_SEEDS) assertThat(simulation.counts.neverMet()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {438, 915, 1451, 1486, 1627, 1970, 5444, 6607, 7807, 8706, 11279, 11709, 16963, 19858, 23690, 42954
+            })
+    void regressionSeedsPass(long seed) {
+        BrokerSimulation.check(seed, 1);
+    }
+
+    @Test
+    void theRegressionSeedOfAnAsyncMajorityPasses() {
+        BrokerSimulation.quietly(
+                () -> assertThat(new StormRun(104_250, BrokerStorm.Kind.ASYNC_MAJORITY, new StormCounts()).run())
+                        .isNotEmpty());
     }
 
     /** The history has the time of everything that clients saw, and the CRC of every entry that a replica committed. */

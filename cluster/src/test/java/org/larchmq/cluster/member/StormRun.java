@@ -46,9 +46,13 @@ final class StormRun {
     private int probes;
 
     StormRun(long seed, StormCounts counts) {
+        this(seed, kindOf(seed), counts);
+    }
+
+    StormRun(long seed, Kind kind, StormCounts counts) {
         Random random = new Random(new SplittableRandom(seed).nextLong()); // neighbours begin alike otherwise
         this.counts = counts;
-        this.kind = kindOf(seed);
+        this.kind = kind;
         Supplier<Flush> async = () -> seed % 3 == 0 && random.nextBoolean() ? Flush.SYNC : Flush.ASYNC;
         int keptSegments = new int[] {0, 1, 8}[random.nextInt(3)];
         Flush inLog = kind == Kind.SYNC ? Flush.SYNC : Flush.ASYNC;

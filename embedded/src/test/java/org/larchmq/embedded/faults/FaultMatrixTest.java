@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  */
 class FaultMatrixTest {
     private static final String ONLY = System.getProperty("faults.only", "");
-    private static final int ROUNDS = Integer.getInteger("faults.rounds", 1);
+    private static final int ROUNDS = Integer.getInteger("faults.rounds", Boolean.getBoolean("soak") ? 10 : 1);
     private static final int AT_A_TIME = Integer.getInteger("faults.atATime", 96);
 
     @Test

@@ -34,7 +34,8 @@ import org.larchmq.wire.FrameType;
  * to the rules is served, also after a restart.
  */
 class HostileSequenceTest {
-    private static final int SEEDS = Integer.getInteger("larchmq.hostileSeeds", 1_500);
+    private static final int SEEDS =
+            Integer.getInteger("larchmq.hostileSeeds", Boolean.getBoolean("soak") ? 1_500 : 500);
     private static final int FIRST_SEED = Integer.getInteger("larchmq.hostileFirstSeed", 1);
     private static final int STEPS = 120;
 

@@ -22,6 +22,8 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.AdministeredBroker;
@@ -190,6 +192,7 @@ class BrokerProcessTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a FIFO of 64 KiB")
     void aLogThatNobodyReadsStopsNeitherTheBrokerNorItsStop() throws Exception {
         Path data = directory.resolve("data");
         try (LarchProcess broker =
@@ -202,6 +205,7 @@ class BrokerProcessTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a FIFO of 64 KiB")
     void anOutputThatNobodyReadsStopsNeitherTheBrokerNorItsStop() throws Exception {
         Path data = directory.resolve("data");
         int port;

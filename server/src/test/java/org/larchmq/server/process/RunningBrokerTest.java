@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RunningBrokerTest {
@@ -16,6 +18,7 @@ class RunningBrokerTest {
     private Path directory;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void whatABrokerLeavesIsFoundAgain() throws IOException {
         RunningBroker broker = RunningBroker.here("127.0.0.1", 5680, "s3cret");
 
@@ -41,6 +44,7 @@ class RunningBrokerTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs cat")
     void aProcessThatHasEndedIsNotTheBroker() throws IOException, InterruptedException {
         Process process = new ProcessBuilder("cat").start();
         String identity = ProcessIdentity.of(process.pid()).orElseThrow();

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
@@ -80,6 +82,7 @@ class StartingBrokerTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
     void stopEndsIt() throws Exception {
         Process process = new ProcessBuilder("sh", "-c", "echo up; exec sleep 300").start();
         try (BufferedReader out = process.inputReader()) {

@@ -27,6 +27,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.TlsSettings;
@@ -39,6 +41,7 @@ import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 
 /** TLS with users, changing certificates and hostile peers. {@code -Dlarchmq.certificates=20} changes the certificate 20 times. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces a symbolic link atomically")
 class SecuredTlsTest {
     private static final int SENDERS = 50;
 

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +34,7 @@ class UsersFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "böb: 'x'", "007", "null", "true", "~", "<<", "a=${HOME}", "1e3", "😀"})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void whatIsWrittenReadsBackAndOnlyTheOwnerMayReadIt(String name) throws IOException {
         AccessRules rules = AccessRules.CLOSED
                 .withRole(name)

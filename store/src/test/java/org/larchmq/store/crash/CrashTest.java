@@ -15,7 +15,7 @@ class CrashTest {
 
     @Test
     void nothingConfirmedIsLostNorComesBackInManyCrashes() {
-        long crashes = Long.getLong("larchmq.store.crashes", 20_000);
+        long crashes = Long.getLong("larchmq.store.crashes", Boolean.getBoolean("soak") ? 20_000 : 3_000);
         long firstSeed = Long.getLong("larchmq.store.seed", 1);
         long started = System.nanoTime();
         long runs = crashes / CRASHES_PER_RUN;
@@ -39,7 +39,7 @@ class CrashTest {
     /** The same life of a broker again and again, with its disk failing at one change after the other. */
     @Test
     void nothingConfirmedIsLostWhicheverWriteOrFlushFails() {
-        for (long seed : new long[] {1, 20}) {
+        for (long seed : Boolean.getBoolean("soak") ? new long[] {1, 20} : new long[] {1}) {
             for (SimulatedDisk.Fault fault : SimulatedDisk.Fault.values()) {
                 for (int k = 1; k <= 120; k++) {
                     int change = k;

@@ -68,12 +68,13 @@ class QueueFaultTest {
     @Test
     void queuesOnADiskThatIsFullNowAndThenEqualAModelOfThem() {
         int forgotten = 0;
-        for (long seed = 1; seed <= 200; seed++) {
+        int seeds = Boolean.getBoolean("soak") ? 200 : 20;
+        for (long seed = 1; seed <= seeds; seed++) {
             FullNowAndThen run = new FullNowAndThen(seed);
             run.run(600);
             forgotten += run.forgotten;
         }
-        assertThat(forgotten).as("pages given up between others").isGreaterThan(1000);
+        assertThat(forgotten).as("pages given up between others").isGreaterThan(5 * seeds);
     }
 
     /** Queues beside maps that are what they must be; the disk is full at times; a restart follows checkpoints. */

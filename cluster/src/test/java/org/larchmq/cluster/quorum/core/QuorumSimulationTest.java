@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * the same seed does the same again.
  */
 class QuorumSimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", Boolean.getBoolean("soak") ? 10_000 : 90);
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final double STORM_MILLIS = 30_000;
 

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.jms.error.ClientError;
@@ -128,6 +130,7 @@ class DialTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void everyAddressOfAHostNameIsTried() throws Exception {
         ByteWriter welcome = new ByteWriter(128);
         new Frames.Welcome(
@@ -146,6 +149,7 @@ class DialTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void anAddressThatDoesNotAnswerUsesUpItsShareOfTheTimeOnly() throws Exception {
         ByteWriter welcome = new ByteWriter(128);
         new Frames.Welcome(
