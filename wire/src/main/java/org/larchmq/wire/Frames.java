@@ -1,6 +1,7 @@
 package org.larchmq.wire;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -218,6 +219,8 @@ public final class Frames {
      * @param subscription empty for an unshared non-durable one
      * @param credit       messages the broker may send at once; 0 until the connection is started
      * @param creditBytes  bytes of messages the broker may send at once; the last message may exceed it
+     * @param resumeToken  since version 5, a name that may follow: the token from the last reply for this non-durable
+     *                     subscriber, or empty to ask for the first one
      */
     public record CreateConsumer(
             int requestId,
@@ -228,7 +231,8 @@ public final class Frames {
             int flags,
             String subscription,
             int credit,
-            int creditBytes) {
+            int creditBytes,
+            Optional<String> resumeToken) {
         public static final int NO_LOCAL = 1;
         public static final int BROWSER = 2;
         public static final int DURABLE = 4;
@@ -256,6 +260,29 @@ public final class Frames {
                 throw ProtocolException.malformed("the credit of a consumer must not be negative");
         }
 
+        public CreateConsumer(
+                int requestId,
+                int consumerId,
+                DestinationKind kind,
+                String destination,
+                String selector,
+                int flags,
+                String subscription,
+                int credit,
+                int creditBytes) {
+            this(
+                    requestId,
+                    consumerId,
+                    kind,
+                    destination,
+                    selector,
+                    flags,
+                    subscription,
+                    credit,
+                    creditBytes,
+                    Optional.empty());
+        }
+
         public boolean has(int flag) {
             return (flags & flag) != 0;
         }
@@ -268,6 +295,7 @@ public final class Frames {
                     .putShortString(subscription)
                     .putInt(credit)
                     .putInt(creditBytes);
+            resumeToken.ifPresent(out::putShortString);
             FrameType.end(out, mark);
         }
 
@@ -281,7 +309,8 @@ public final class Frames {
                     in.getUnsignedByte(),
                     in.getShortString(),
                     in.getInt(),
-                    in.getInt());
+                    in.getInt(),
+                    in.remaining() == 0 ? Optional.empty() : Optional.of(in.getShortString()));
             in.end();
             return frame;
         }

@@ -97,14 +97,18 @@ public final class SessionConsumers {
                 selectorTexts.add(id, request.source().selector().length());
             boolean durable = terms.durable() && destination.isTopic();
             if (durable) cycle.doneWhenCommitted(output, requestId); // whoever has made it, it may not be committed yet
-            else
-                output.answered(
-                        requestId,
-                        find(id).feed().needsTracking(find(id)) ? Answer.Fact.TRACKING_ADVISED : Answer.DONE);
+            else output.answered(requestId, opened(find(id), terms));
             cycle.schedule();
         } catch (ProtocolException e) {
             refuse(requestId, e.code(), e.getMessage());
         }
+    }
+
+    private Answer opened(Consumer consumer, ConsumerRequest.Terms terms) {
+        Answer.Fact fact = consumer.feed().needsTracking(consumer) ? Answer.Fact.TRACKING_ADVISED : Answer.Fact.DONE;
+        if (terms.resumeToken().isEmpty()) return fact;
+        return new Answer.Subscribed(
+                fact, room.shard.state().resumption().token(consumer.feed().subscription()));
     }
 
     public void openBrowser(int requestId, int browserId, ConsumerRequest.Source source) {

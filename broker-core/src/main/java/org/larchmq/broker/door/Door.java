@@ -35,7 +35,7 @@ public final class Door implements BrokerDoor {
     public BrokerSession open(Login login, SessionOutput output) {
         if (cycle.isDown()) throw new ProtocolException(ErrorCode.STOPPING, "the broker is stopping");
         long number = sessions.nextNumber();
-        String anonymousName = "\0" + shard.state().epoch() + "-" + number; // no client id can be like it
+        String anonymousName = "\0" + login.ownName(); // unlike any client id, and the same after a failover (noLocal)
         OpenSession session = new OpenSession(rooms, sessions, new Client(number, anonymousName, login, output));
         sessions.joined(session);
         return session;

@@ -7,6 +7,7 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
 import org.larchmq.broker.loop.Alarm;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.SubscriptionResumption;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.StoreException;
 
@@ -37,6 +38,13 @@ public final class DelayedDelivery {
         this.clock = shard.clock();
         this.alarm = new Alarm(shard.loop(), clock::nanoTime, 0, this::look);
         this.cycle = shard.cycle();
+        boolean hasInherited = !state.schedule().isIdle();
+        state.resumption().takeOver(state.epoch(), shard.log().endOffset(), hasInherited);
+        if (hasInherited) shard.loop().executeLater(this::endGracePeriod, SubscriptionResumption.GRACE_MILLIS);
+    }
+
+    private void endGracePeriod() {
+        if (!cycle.isEnding()) state.resumption().endGracePeriod();
     }
 
     /** To be called when there may be a message that is due earlier than those before. */
@@ -61,6 +69,7 @@ public final class DelayedDelivery {
             DueMessages due = state.schedule().due(clock.currentTimeMillis(), entrySize());
             if (due.size() > 0) {
                 lastDueMillis = state.schedule().nextDueMillis();
+                state.resumption().hold(due);
                 journal.append(new DelayDue(due));
                 lastEntryNanos = clock.nanoTime();
                 cycle.schedule();

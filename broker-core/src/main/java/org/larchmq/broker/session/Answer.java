@@ -41,6 +41,9 @@ public sealed interface Answer {
      */
     record Opened(int destination, String name) implements Answer {}
 
+    /** A non-durable subscriber that asked for a token is open. It presents the token when it subscribes again after a failover. */
+    record Subscribed(Fact fact, String resumeToken) implements Answer {}
+
     /**
      * What an administrator asked for: lines of {@code name=value} with tabs between them, or sentences.
      *

@@ -1,6 +1,7 @@
 package org.larchmq.broker.session;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ProtocolException;
 
@@ -56,9 +57,18 @@ public record ConsumerRequest(
         }
     }
 
-    /** What a subscription is like (specification 8.3). @param name empty for one that is neither durable nor shared */
-    public record Terms(String name, boolean durable, boolean shared, boolean noLocal) {
+    /**
+     * What a subscription is like (specification 8.3).
+     *
+     * @param name        empty for one that is neither durable nor shared
+     * @param resumeToken present for a non-durable subscriber that fails over; see {@link Answer.Subscribed}
+     */
+    public record Terms(String name, boolean durable, boolean shared, boolean noLocal, Optional<String> resumeToken) {
         public static final Terms PLAIN = new Terms("", false, false, false);
+
+        public Terms(String name, boolean durable, boolean shared, boolean noLocal) {
+            this(name, durable, shared, noLocal, Optional.empty());
+        }
 
         public Terms {
             Objects.requireNonNull(name, "name");

@@ -10,6 +10,8 @@ import org.larchmq.store.queue.Row;
  * only.
  */
 public final class Lane {
+    static final long NOT_HELD = Long.MAX_VALUE;
+
     private final Destination destination;
     private final int priority;
     private ConsumeQueue logged;
@@ -20,6 +22,7 @@ public final class Lane {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private boolean mayExpire;
     private long volatileLostBelow;
+    private long heldFrom = NOT_HELD;
     private EarlyRows early;
 
     /** The subscription that {@link #nextPending} last found furthest behind; null for none. It usually still is. */
@@ -94,7 +97,16 @@ public final class Lane {
 
     /** Whether the log has to keep a message: it is pending or retained. */
     public boolean isWaiting(long queueOffset) {
-        return isRetained(queueOffset) || isPending(queueOffset);
+        return queueOffset >= heldFrom || isRetained(queueOffset) || isPending(queueOffset);
+    }
+
+    /** From this offset on, messages are kept for subscribers that are failing over; see {@link SubscriptionResumption}. */
+    long heldFrom() {
+        return heldFrom;
+    }
+
+    void holdFrom(long queueOffset) {
+        heldFrom = queueOffset;
     }
 
     public boolean isRetained(long queueOffset) {
@@ -103,7 +115,7 @@ public final class Lane {
 
     /** Like {@link #nextPending}, for messages that are pending or retained. */
     public long nextWaiting(long queueOffset) {
-        long pending = nextPending(queueOffset);
+        long pending = Math.min(nextPending(queueOffset), Math.max(queueOffset, heldFrom));
         Retention retention = destination.retention();
         if (retention == null) return pending;
         return Math.min(pending, retention.next(priority, Math.max(queueOffset, logged.startOffset())));

@@ -37,6 +37,7 @@ public final class ShardState implements StateMachine {
     private final Directory directory = new Directory();
     private final Queues queues;
     private final Cursors cursors;
+    private final SubscriptionResumption resumption;
     private final Schedule schedule;
     private final Topology topology;
     private final Epochs epochs;
@@ -65,6 +66,7 @@ public final class ShardState implements StateMachine {
         this.budget = budget;
         this.skipSnapshots = skipSnapshots;
         this.queues = new Queues(directory, store, budget);
+        this.resumption = new SubscriptionResumption(directory, queues);
         this.cursors = new Cursors(directory, queues);
         this.schedule = new Schedule(directory, queues, store.contentPages(SCHEDULE_PAGES), outcomes);
         this.topology = new Topology(directory, queues, schedule);
@@ -280,6 +282,10 @@ public final class ShardState implements StateMachine {
     /** Makes a subscription that ends with its consumers. It gets nothing that was stored before {@code logEnd}. */
     public Subscription subscribe(Destination topic, SubscriptionTerms terms, long logEnd) {
         return topology.add(Subscription.ofTopic(0, topic, terms, logEnd));
+    }
+
+    public SubscriptionResumption resumption() {
+        return resumption;
     }
 
     /** Ends a subscription that is not durable. */

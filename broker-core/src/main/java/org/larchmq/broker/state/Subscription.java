@@ -71,6 +71,10 @@ public final class Subscription {
         return beganAt;
     }
 
+    void backdateTo(long physicalOffset) {
+        beganAt = Math.min(beganAt, physicalOffset);
+    }
+
     /** Whether it ends with its last consumer: a topic's that is not durable. */
     public boolean endsWithItsConsumers() {
         return id == 0;

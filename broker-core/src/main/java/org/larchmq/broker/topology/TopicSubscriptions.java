@@ -65,9 +65,10 @@ public final class TopicSubscriptions {
         String text = request.source().selector();
         String selector =
                 text.isBlank() ? "" : dispatcher.selectors().parse(text).text(); // equal ones have one text
+        String token = asked.resumeToken().orElse("");
         if (!asked.durable() && !shared) {
             var own = new SubscriptionTerms(client.publisher(), "", false, false, noLocal, selector);
-            return made(state.subscribe(topic, own, logEnd.getAsLong()));
+            return create(topic, own, token);
         }
         checkRequest(client, topic, asked);
         var terms = new SubscriptionTerms(client.clientId(), asked.name(), asked.durable(), shared, noLocal, selector);
@@ -75,16 +76,19 @@ public final class TopicSubscriptions {
         if (terms.durable()) checkSelector(selector, existing);
         if (existing == null) {
             if (terms.durable()) checkCount();
-            return create(topic, terms);
+            return create(topic, terms, token);
         }
         boolean active = dispatcher.feed(existing).hasConsumers();
         if (existing.terms().shared() != shared) throw conflict(existing);
         boolean same = existing.destination() == topic && existing.terms().equals(terms);
-        if (same && (shared || !active)) return existing;
+        if (same && (shared || !active)) {
+            state.resumption().resume(existing, token, false);
+            return existing;
+        }
         if (active) throw inUse(existing, same ? "it is not shared" : "it has another topic or selector");
         checkNotHeldByBranch(existing);
         if (!terms.durable()) end(existing);
-        return create(topic, terms); // one entry ends the durable one that is there, and makes the other
+        return create(topic, terms, token); // one entry ends the durable one that is there, and makes the other
     }
 
     private static void checkRequest(Client client, Destination topic, ConsumerRequest.Terms asked) {
@@ -128,8 +132,12 @@ public final class TopicSubscriptions {
                         + " durable subscriptions, the maximum (limits.maxDestinations); unsubscribe some or raise it");
     }
 
-    private Subscription create(Destination topic, SubscriptionTerms terms) {
-        if (!terms.durable()) return made(state.subscribe(topic, terms, logEnd.getAsLong()));
+    private Subscription create(Destination topic, SubscriptionTerms terms, String resumeToken) {
+        if (!terms.durable()) {
+            Subscription subscription = state.subscribe(topic, terms, logEnd.getAsLong());
+            state.resumption().resume(subscription, resumeToken, true);
+            return made(subscription);
+        }
         journal.append(new SubscriptionCreated(
                 state.nextId(),
                 topic.id(),

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -359,5 +360,39 @@ class DelayedDeliveryTest {
     @Test
     void aDenseStreamThatIsLateGetsFullEntries() {
         assertThat(entriesOfDueMessages(200, 0)).startsWith(256, 256, 256);
+    }
+
+    private String resume(int consumerId, String token) {
+        Reply reply = broker.answer(then -> client.resume(consumerId, "prices", token, then));
+        broker.advance(100);
+        return ((Answer.Subscribed) reply.answer()).resumeToken();
+    }
+
+    @Test
+    void aResumedSubscriberGetsWhatCameDueWhileItFailedOverExactlyOnce() {
+        int prices = client.handle(DestinationKind.TOPIC, "prices");
+        client.send(prices, message(0, 1_000, true, 0), receipts::add); // before the subscription
+        String token = resume(1, "");
+        for (int i = 1; i <= 2_500; i++) client.send(prices, message(i, 1_000, i % 2 == 0, 0), receipts::add);
+        client.send(prices, message(2_501, 60_000, true, 0), receipts::add);
+        broker.run();
+        restartInOrder();
+        broker.advance(5_000);
+
+        resume(1, "");
+        assertThat(delivered()).as("a new subscriber").isEmpty();
+        String renewed = resume(2, token);
+        assertThat(delivered())
+                .isEqualTo(LongStream.rangeClosed(1, 2_500).boxed().toList());
+
+        client.disconnect();
+        client = broker.connect();
+        resume(1, renewed);
+        broker.advance(60_000);
+        assertThat(delivered()).containsExactly(2_501L);
+        var lane = broker.shard.state().find(true, "prices").lane(4);
+        assertThat(lane.nextWaiting(0))
+                .as("nothing stays pinned")
+                .isEqualTo(lane.logged().endOffset());
     }
 }

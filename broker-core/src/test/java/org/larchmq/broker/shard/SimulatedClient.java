@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.larchmq.broker.door.OpenSession;
@@ -179,6 +180,14 @@ public final class SimulatedClient implements SessionOutput {
             int consumerId, String topic, String name, int flags, String selector, int credit, Consumer<Reply> then) {
         var source = new ConsumerRequest.Source(DestinationKind.TOPIC, topic, selector, knowsWildcards);
         consume(consumerId, source, name, flags, new ConsumerRequest.Credit(credit, Integer.MAX_VALUE), then);
+    }
+
+    /** Opens a non-durable subscriber that fails over. @param token empty the first time */
+    public void resume(int consumerId, String topic, String token, Consumer<Reply> then) {
+        var source = new ConsumerRequest.Source(DestinationKind.TOPIC, topic, "");
+        var terms = new ConsumerRequest.Terms("", false, false, false, Optional.of(token));
+        var credit = new ConsumerRequest.Credit(1_000_000, Integer.MAX_VALUE);
+        session.consume(request(then), new ConsumerRequest(consumerId, source, terms, Handling.UNTRACKED, credit));
     }
 
     public void subscribeTo(

@@ -28,6 +28,7 @@ final class AnswerFrames {
         if (answer instanceof Answer.Fact fact) return ok(requestId, valueOf(fact), "");
         if (answer instanceof Answer.Refused refused) return Reply.failed(requestId, refused.code(), refused.why());
         if (answer instanceof Answer.Opened opened) return ok(requestId, opened.destination(), opened.name());
+        if (answer instanceof Answer.Subscribed open) return ok(requestId, valueOf(open.fact()), open.resumeToken());
         if (answer instanceof Answer.Report report) return ok(requestId, report.isLast() ? 0 : 1, report.lines());
         if (answer instanceof Answer.BranchRolledBack branch) {
             long value = branch.isTimedOut() ? XaFrames.TIMED_OUT : 0;

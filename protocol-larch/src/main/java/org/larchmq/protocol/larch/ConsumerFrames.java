@@ -71,7 +71,8 @@ final class ConsumerFrames implements FrameFamily {
                 frame.subscription(),
                 frame.has(CreateConsumer.DURABLE),
                 frame.has(CreateConsumer.SHARED),
-                frame.has(CreateConsumer.NO_LOCAL));
+                frame.has(CreateConsumer.NO_LOCAL),
+                frame.resumeToken());
         var credit = new ConsumerRequest.Credit(frame.credit(), frame.creditBytes());
         boolean wantsDetails = frame.has(CreateConsumer.DETAILS);
         var request = new ConsumerRequest(frame.consumerId(), source, terms, handling(frame), credit, wantsDetails);

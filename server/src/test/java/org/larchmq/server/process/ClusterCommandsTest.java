@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
+import jakarta.jms.Topic;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +64,41 @@ class ClusterCommandsTest {
         assertThat(cluster(first, "move", "--to", "127.0.0.1:1"))
                 .startsWith("exit code 7\n")
                 .contains("has no broker");
+    }
+
+    @Test
+    void nonDurableSubscribersKeepTheirDelayedAndPrefetchedMessagesAcrossMoves() throws Exception {
+        try (JMSContext context = brokers.factory().createContext()) {
+            Topic topic = context.createTopic("prices");
+            JMSConsumer plain = context.createConsumer(topic);
+            context.createProducer().send(topic, "prefetched");
+            JMSConsumer shared = context.createSharedConsumer(topic, "shared");
+            JMSConsumer wildcard = context.createConsumer(context.createTopic("*"));
+            JMSConsumer noLocal = context.createConsumer(topic, null, true);
+            Message delayed = context.createTextMessage("delayed");
+            context.createProducer().setDeliveryDelay(3_600_000).send(topic, delayed);
+            JMSConsumer late = context.createConsumer(topic);
+
+            for (int move = 0; move < 2; move++) {
+                brokers.awaitWholeLog();
+                assertThat(cluster(brokers.get(0), "move")).startsWith("exit code 0");
+            }
+            context.createTemporaryQueue(); // returns when the connection is restored
+            assertThat(TestBrokers.runHere(
+                            "schedule",
+                            "move",
+                            delayed.getJMSMessageID(),
+                            Instant.now().toString(),
+                            "--data=" + brokers.leader().data))
+                    .startsWith("exit code 0");
+
+            assertThat(plain.receiveBody(String.class, 20_000)).isEqualTo("prefetched");
+            for (JMSConsumer subscriber : List.of(plain, shared, wildcard)) {
+                assertThat(subscriber.receiveBody(String.class, 20_000)).isEqualTo("delayed");
+            }
+            assertThat(late.receiveNoWait()).isNull();
+            assertThat(noLocal.receiveNoWait()).isNull();
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ final class KnownBrokers {
     private List<Address> named = List.of();
     private Address leader; // as it has named itself; null for a broker that stands alone
     private Address next;
+    private boolean storeIsCluster;
     private UUID store; // of the broker that has served last; null before the first one
 
     /** @param next to be tried first */
@@ -58,17 +59,18 @@ final class KnownBrokers {
     }
 
     /** This broker serves: it is tried first when its connection is lost. */
-    synchronized void served(Address broker, UUID storeId) {
+    synchronized void served(Address broker, UUID storeId, boolean isCluster) {
+        storeIsCluster = isCluster;
         next = broker;
         store = storeId;
     }
 
     /**
-     * Whether an address has led to a broker that the application has not asked for. An address of the URI may lead to any
-     * store; one that a cluster has named may have gone to another broker since.
+     * Whether an address has led to a broker that the application has not asked for. A cluster's client stays with that
+     * cluster's store. After a standalone broker, an address of the URI may lead to any store.
      */
     synchronized boolean isStranger(Address asked, UUID storeId) {
-        return !ofUri.contains(asked) && !storeId.equals(store);
+        return (storeIsCluster || !ofUri.contains(asked)) && !storeId.equals(store);
     }
 
     /** The next one is tried before this broker. */

@@ -44,6 +44,7 @@ public final class Reconnector {
     private final KnownBrokers brokers;
     private volatile boolean stopped;
     private final RefusedLogins refused;
+    private final ForeignStores foreign;
     private SilentBrokers silent; // null unless the leader of a cluster is searched for
     private int redirects; // in the attempt that is under way; one thread at a time connects
 
@@ -69,6 +70,7 @@ public final class Reconnector {
         int first = options.randomize() ? ThreadLocalRandom.current().nextInt(ofUri.size()) : 0;
         brokers = new KnownBrokers(ofUri, ofUri.get(first));
         refused = new RefusedLogins(clock);
+        foreign = new ForeignStores(clock);
     }
 
     /** Makes the first transport of the connection. With a failover URI, waits for a broker that is not there yet. */
@@ -182,7 +184,8 @@ public final class Reconnector {
             if (at != broker) redirects++;
             Transport made = logIn(broker, at);
             brokers.named(made.welcome().cluster());
-            brokers.served(at, made.welcome().storeId());
+            brokers.served(
+                    at, made.welcome().storeId(), !made.welcome().cluster().isAlone());
             return made;
         });
     }
@@ -194,6 +197,7 @@ public final class Reconnector {
             Transport made = silent == null ? connector.connect(broker) : silent.connect(broker, connector);
             leaveIfStranger(asked, made);
             refused.clear();
+            foreign.clear();
             return made;
         } catch (JMSSecurityException e) {
             refused.add(broker, e);
@@ -204,10 +208,7 @@ public final class Reconnector {
     private void leaveIfStranger(LarchUri.Address asked, Transport made) throws JMSException {
         if (!brokers.isStranger(asked, made.welcome().storeId())) return;
         made.close();
-        throw JmsErrors.failed(
-                ClientError.CONNECT,
-                "the broker at " + asked + " does not belong to this connection's cluster any more; start a broker of"
-                        + " that cluster, or write this address into the URL if it is to be used");
+        throw foreign.reject(made.peer(), uri.brokers().contains(asked));
     }
 
     /** Connects to the broker that the last leader has named; to any other if that one refuses the login. */
@@ -318,6 +319,7 @@ public final class Reconnector {
             } catch (JMSException e) {
                 failure = e;
                 link.attemptFailed(e);
+                if (!isBetweenLeaders(e)) foreign.throwIfFinal();
                 LOG.debug("Attempt {} to restore the connection failed", attempt, e);
             }
             moved = null;

@@ -1,8 +1,6 @@
 package org.larchmq.jms.internal.net;
 
 import java.net.SocketTimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
-import org.larchmq.wire.Frames;
 
 /**
  * Sends a PING to a broker that has been silent for a while, and ends the connection after three silent intervals. Also
@@ -10,15 +8,12 @@ import org.larchmq.wire.Frames;
  */
 final class Heartbeat {
     private static final int GIVE_UP_AFTER = 3;
-    private static final int LEASES_PER_INTERVAL = 2;
 
     private final Transport transport;
     private final FrameReader frames;
     private final Outbound outbound;
     private final Runnable ping;
-    private final Intervals whenReceiving;
-    private final ReentrantLock lock = new ReentrantLock();
-    private Silence watched; // guarded by lock; null after the stop
+    private final Silence watched;
 
     /**
      * @param tickMillis    the time between two checks; 0 for none
@@ -35,17 +30,6 @@ final class Heartbeat {
             if (application == 0 || broker == 0) return new Intervals(Math.max(application, broker), application);
             return new Intervals(Math.min(application, broker), application);
         }
-
-        /**
-         * Returns the intervals of a connection that receives. In a cluster it must notice in time that messages come from
-         * another broker now, although it asks nothing.
-         *
-         * @param leaseMillis 0 for a broker that stands alone
-         */
-        static Intervals whenReceiving(int application, int broker, int leaseMillis) {
-            long inCluster = Math.min(broker, (long) LEASES_PER_INTERVAL * leaseMillis);
-            return of(application, leaseMillis == 0 ? broker : (int) inCluster);
-        }
     }
 
     /** @param applicationMillis the application's setting, as for {@link Intervals#of} */
@@ -54,32 +38,12 @@ final class Heartbeat {
         this.transport = transport;
         this.frames = frames;
         this.outbound = transport.outbound();
-        Frames.Welcome welcome = transport.welcome();
-        whenReceiving = Intervals.whenReceiving(
-                applicationMillis, welcome.heartbeatMillis(), welcome.cluster().leaseMillis());
-        watched = new Silence(Intervals.of(applicationMillis, welcome.heartbeatMillis()));
-    }
-
-    /** Changes to the intervals of a connection that receives, for as long as it lasts. */
-    void expectDeliveries() {
-        lock.lock();
-        try {
-            if (watched == null || watched.intervals.equals(whenReceiving)) return;
-            watched.stop();
-            watched = new Silence(whenReceiving);
-        } finally {
-            lock.unlock();
-        }
+        watched =
+                new Silence(Intervals.of(applicationMillis, transport.welcome().heartbeatMillis()));
     }
 
     void stop() {
-        lock.lock();
-        try {
-            if (watched != null) watched.stop();
-            watched = null;
-        } finally {
-            lock.unlock();
-        }
+        watched.stop();
     }
 
     /** Counts the silence of both sides, in the timer's thread, from when it is made. */

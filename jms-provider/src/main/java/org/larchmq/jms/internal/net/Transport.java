@@ -41,6 +41,8 @@ public final class Transport {
     private final WriteWatch writeWatch;
     private final Clock clock;
     private final AtomicReference<JMSException> end = new AtomicReference<>();
+    private final boolean hasOwnHeartbeat;
+    private volatile boolean receives;
 
     private Transport(Dial.Connected made, String peer, Limits limits, TransportEvents events, Clock clock)
             throws IOException {
@@ -61,6 +63,7 @@ public final class Transport {
         Peer broker = new Peer(peer, lease);
         Inbound inbound = new Inbound(frames, outbound, requests, events, broker, clock);
         readTurn = new ReadTurn(inbound, ping, this::readFailed, ReadTurn.Patience.USUAL, clock, name);
+        hasOwnHeartbeat = limits.heartbeatMillis() != Limits.AS_THE_BROKER_SAYS;
         heartbeat = new Heartbeat(this, frames, ping, limits.heartbeatMillis());
         leaderWatch = welcome.cluster().isAlone() ? null : watchLeader(frames, ping);
         answerWatch = AnswerWatch.start(this, requests, limits.requestTimeoutMillis());
@@ -72,7 +75,9 @@ public final class Transport {
         return new LeaderWatch(this::isAwaited, frames::reads, ping, this::fail, lookMillis).start();
     }
 
+    /** An idle consumer waits for the leader too, unless the application has chosen how much silence it tolerates. */
     private boolean isAwaited() {
+        if (receives && !hasOwnHeartbeat) return true;
         return requests.hasUnanswered() || outbound.hasUnanswered() || lease.isAwaited();
     }
 
@@ -234,7 +239,7 @@ public final class Transport {
             requests.forget(id);
             throw e;
         }
-        if (RequestRules.beginsDeliveries(type[0])) heartbeat.expectDeliveries();
+        if (RequestRules.beginsDeliveries(type[0])) receives = true;
         return new PendingRequest(request, id, type[0], mustBeAnswered[0]);
     }
 

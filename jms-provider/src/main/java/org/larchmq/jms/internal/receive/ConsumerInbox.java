@@ -3,13 +3,11 @@ package org.larchmq.jms.internal.receive;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.message.ReturnNotes;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.DeliveryBatch;
 import org.larchmq.jms.internal.options.ClientOptions;
-import org.larchmq.message.ByteWriter;
 import org.larchmq.message.GroupId;
 
 /**
@@ -58,7 +56,7 @@ public final class ConsumerInbox implements ReturnNotes {
     private boolean dirty;
     private boolean closed;
     private JMSException failure;
-    private BiConsumer<Integer, ByteWriter> creation;
+    private ConsumerCreation creation;
 
     /** @param tracked whether the broker waits for acknowledgements */
     public ConsumerInbox(
@@ -121,12 +119,12 @@ public final class ConsumerInbox implements ReturnNotes {
         return credit.prefetch() == 0;
     }
 
-    /** Writes the request that makes the consumer at the broker, given the request's id. */
-    public BiConsumer<Integer, ByteWriter> creation() {
+    /** The request that makes the consumer at the broker. */
+    public ConsumerCreation creation() {
         return creation;
     }
 
-    public void setCreation(BiConsumer<Integer, ByteWriter> frame) {
+    public void setCreation(ConsumerCreation frame) {
         creation = frame;
     }
 
@@ -139,7 +137,7 @@ public final class ConsumerInbox implements ReturnNotes {
         boolean held = !delivered.isEmpty();
         losses++;
         if (isOnDemand() && listener == null && hasMessages()) credit.setWanted(true); // a receiver may wait for it
-        buffer.drop();
+        if (tracked || lent || isOnDemand()) buffer.drop(); // other messages are settled, and would not come again
         forgetDelivered();
         settled.clear();
         unreadable.clear();

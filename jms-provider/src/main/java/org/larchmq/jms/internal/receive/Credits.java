@@ -47,7 +47,8 @@ public final class Credits {
                 if (credit.isWanted()) demand(consumer, frame);
             } else if (!credit.isGranted()) {
                 credit.setGranted();
-                Credit.encode(consumer.id(), Math.max(1, credit.prefetch()), credit.prefetchBytes(), frame);
+                if (consumer.isOnDemand()) Credit.encode(consumer.id(), 1, credit.prefetchBytes(), frame);
+                else grantUnbuffered(consumer, frame);
             }
         } finally {
             lock.unlock();
@@ -122,6 +123,11 @@ public final class Credits {
         consumer.idle().reset();
         credit.setDemanded(false);
         if (!consumer.isTracked() || !credit.isGranted() || consumer.isClosed()) return;
+        grantUnbuffered(consumer, out);
+    }
+
+    private static void grantUnbuffered(ConsumerInbox consumer, ByteWriter out) {
+        Credit credit = consumer.credit();
         credit.returned();
         // the credit of what is buffered follows when it is consumed
         int messages = Math.max(0, Math.max(1, credit.prefetch()) - consumer.buffered());

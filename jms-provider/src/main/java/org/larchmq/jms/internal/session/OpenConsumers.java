@@ -15,6 +15,7 @@ import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.options.Option;
+import org.larchmq.jms.internal.receive.ConsumerCreation;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.receive.Credits;
 import org.larchmq.jms.internal.receive.ListenerFeed;
@@ -68,9 +69,8 @@ final class OpenConsumers {
         int handling = tracked ? 0 : CreateConsumer.UNTRACKED;
         int details = options.deliveryDetails() ? CreateConsumer.DETAILS : 0;
         int flags = request.flags() | details | (lends ? CreateConsumer.LENT : handling);
-        consumer.setCreation((requestId, out) -> new CreateConsumer(
-                        requestId, id, from.kind(), from.name(), selector, flags, request.subscription(), 0, 0)
-                .encode(out));
+        var frame = new CreateConsumer(0, id, from.kind(), from.name(), selector, flags, request.subscription(), 0, 0);
+        consumer.setCreation(new ConsumerCreation(frame, link.failsOver()));
         connection.deliveries().add(consumer);
         boolean opened = false;
         try {
@@ -84,7 +84,8 @@ final class OpenConsumers {
     /** Returns false when the session has left the transport meanwhile, so that the consumer must be made again. */
     private boolean openOn(Transport on, ConsumerInbox consumer) throws JMSException {
         requireSupport(on, consumer);
-        Frames.Reply reply = on.callOrThrow(timeoutMillis, consumer.creation());
+        Frames.Reply reply = on.callOrThrow(timeoutMillis, consumer.creation().request(on));
+        consumer.creation().answered(on, reply);
         consumer.setTrackingAdvised(reply.value() == CreateConsumer.TRACKING_ADVISED);
         if (inbox.add(consumer, on)) return true;
         if (!inbox.isClosed()) return false;
@@ -201,11 +202,13 @@ final class OpenConsumers {
         List<ConsumerInbox> all = inbox.openConsumers();
         for (ConsumerInbox consumer : all) requireSupport(to, consumer);
         List<Transport.PendingRequest> requests = new ArrayList<>();
-        for (ConsumerInbox consumer : all) requests.add(to.ask(consumer.creation()));
+        for (ConsumerInbox consumer : all)
+            requests.add(to.ask(consumer.creation().request(to)));
         to.outbound().flush();
         for (int i = 0; i < all.size(); i++) {
             Frames.Reply reply = requests.get(i).await(timeoutMillis);
             if (reply.code() != ErrorCode.OK) connection.consumerEnded(all.get(i), reply.code(), reply.text());
+            else all.get(i).creation().answered(to, reply);
         }
         return all;
     }

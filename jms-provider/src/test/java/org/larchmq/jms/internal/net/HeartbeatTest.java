@@ -15,14 +15,4 @@ class HeartbeatTest {
         assertThat(Intervals.of(1_000, 0)).isEqualTo(new Intervals(1_000, 1_000));
         assertThat(Intervals.of(0, 0)).isEqualTo(new Intervals(0, 0));
     }
-
-    @Test
-    void aConnectionThatReceivesFromAClusterKeepsTwoLeasesOfSilence() {
-        int unset = Transport.Limits.AS_THE_BROKER_SAYS;
-        assertThat(Intervals.whenReceiving(unset, 30_000, 2_000)).isEqualTo(new Intervals(4_000, 4_000));
-        assertThat(Intervals.whenReceiving(unset, 1_000, 2_000)).isEqualTo(new Intervals(1_000, 1_000));
-        assertThat(Intervals.whenReceiving(unset, 30_000, 0)).isEqualTo(new Intervals(30_000, 30_000));
-        assertThat(Intervals.whenReceiving(unset, 0, 2_000)).isEqualTo(new Intervals(0, 0));
-        assertThat(Intervals.whenReceiving(unset, 30_000, Integer.MAX_VALUE)).isEqualTo(new Intervals(30_000, 30_000));
-    }
 }

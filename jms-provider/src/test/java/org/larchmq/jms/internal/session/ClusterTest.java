@@ -267,6 +267,34 @@ class ClusterTest {
         }
     }
 
+    @Test
+    void aSecondClusterAtAnAddressOfTheUrlGetsNoMessages() throws Exception {
+        try (FakeBroker wiped = new FakeBroker().start()) {
+            a.leads(LEASE_MILLIS, a, wiped, b);
+            b.leads(LEASE_MILLIS, b).confirmsSends();
+            wiped.hasAnotherStore().leads(LEASE_MILLIS, wiped).confirmsSends();
+            connect("failover:(tcp://%s,tcp://%s,tcp://%s)?randomize=false"
+                    .formatted(a.address(), wiped.address(), b.address()));
+            a.close();
+            wiped.expect(FrameType.HELLO);
+            Session session = connection.createSession();
+            session.createProducer(session.createQueue("q")).send(session.createTextMessage("a"));
+            assertThat(List.of(wiped.count(FrameType.SEND), b.count(FrameType.SEND)))
+                    .isEqualTo(List.of(0L, 1L));
+        }
+    }
+
+    @Test
+    void anIdleConsumerLeavesAFrozenLeaderAfterOneUnansweredPing() throws Exception {
+        a.leads(800, a, b);
+        b.leads(LEASE_MILLIS, a, b);
+        connect(a.failoverUri(""));
+        consumer();
+        a.expect(FrameType.CREATE_CONSUMER);
+        b.expect(FrameType.CREATE_CONSUMER);
+        assertThat(a.count(FrameType.PING)).isBetween(1L, 2L); // a slow answer to the creation may cause another
+    }
+
     private record Branch(int getFormatId, byte[] getGlobalTransactionId, byte[] getBranchQualifier) implements Xid {}
 
     @Test
