@@ -1,18 +1,12 @@
 package org.larchmq.broker;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.protocol.net.BriefPolling;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +16,14 @@ import org.slf4j.LoggerFactory;
  * @param shardLoop   the loop that also runs the shard
  * @param memoryBytes outside of the heap for what waits until clients read it
  */
-record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPorts clients, long memoryBytes) {
+record Network(EventLoopGroup loops, EventLoop shardLoop, ClientPorts clients, long memoryBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(Network.class);
 
     /** Takes the port. When it throws, nothing is left running. */
     static Network open(BrokerSettings settings) throws BrokerStartException {
         long memoryBytes = DirectMemory.shareOfClients(
                 Broker.directMemoryBytes(), settings.store().tailMemoryBytes());
-        var loops = new MultiThreadIoEventLoopGroup(
-                settings.network().ioThreads(), new DefaultThreadFactory("larchmq-io"), io(settings.network()));
+        EventLoopGroup loops = EventLoops.create(settings.network());
         ClientPorts clients = null;
         try {
             EventLoop shardLoop = loops.next();
@@ -39,13 +32,6 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
         } finally {
             if (clients == null) close(loops);
         }
-    }
-
-    private static IoHandlerFactory io(BrokerSettings.Network settings) {
-        if (!Epoll.isAvailable()) return NioIoHandler.newFactory();
-        if (!settings.tuning().poll() || Runtime.getRuntime().availableProcessors() == 1)
-            return EpollIoHandler.newFactory();
-        return EpollIoHandler.newFactory(0, () -> new BriefPolling(System::nanoTime));
     }
 
     boolean isOwnThread() {
@@ -72,7 +58,7 @@ record Network(MultiThreadIoEventLoopGroup loops, EventLoop shardLoop, ClientPor
         if (isInterrupted) Thread.currentThread().interrupt();
     }
 
-    private static void close(MultiThreadIoEventLoopGroup loops) {
+    private static void close(EventLoopGroup loops) {
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(6_000);
     }
 }

@@ -16,7 +16,7 @@ public final class NettyEvents {
         if (System.getProperty(SWITCH) != null) return;
         System.setProperty(SWITCH, "false");
         try {
-            PlatformDependent.isJfrEnabled(); // reads the property, once and for all
+            PlatformDependent.isWindows(); // initializes the class, which reads the property; exists in Netty 4.1 too
         } finally {
             System.clearProperty(SWITCH);
         }
