@@ -53,7 +53,14 @@ public final class OnReturn {
     public OnReturn cause(Throwable thrown) {
         Objects.requireNonNull(thrown, "thrown");
         return say(new ReturnNotes.Note(
-                said().retryAfterMillis(), said().deadLetterReason(), ApplicationFailures.describe(thrown)));
+                said().retryAfterMillis(),
+                said().deadLetterReason(),
+                ApplicationFailures.describeWithRootCause(thrown)));
+    }
+
+    /** Like {@link #cause}, but keeps a cause that is already set. For frameworks that catch a listener's exception. */
+    public OnReturn causeIfAbsent(Throwable thrown) {
+        return said().cause().isEmpty() ? cause(thrown) : this;
     }
 
     private ReturnNotes.Note said() {

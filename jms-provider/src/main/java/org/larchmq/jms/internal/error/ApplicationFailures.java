@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.error;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.larchmq.message.Trail;
 import org.slf4j.Logger;
 
 /**
@@ -11,6 +12,7 @@ import org.slf4j.Logger;
  */
 public final class ApplicationFailures {
     private static final int MOST_PLACES = 100;
+    private static final int MAX_CAUSE_DEPTH = 100;
     private static final Pattern LINE_END = Pattern.compile("\\s*\\R\\s*");
 
     private final Logger log;
@@ -37,6 +39,22 @@ public final class ApplicationFailures {
         StackTraceElement[] trace = thrown.getStackTrace();
         String place = thrown.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
         return places.size() < MOST_PLACES && places.add(place);
+    }
+
+    /** Describes an exception and its root cause, so that both fit into the cause of a dead letter. */
+    public static String describeWithRootCause(Throwable thrown) {
+        Throwable root = thrown;
+        try {
+            for (int depth = 0; depth < MAX_CAUSE_DEPTH && root.getCause() != null; depth++) root = root.getCause();
+        } catch (Throwable e) {
+            // an application's getCause() may throw; use the deepest cause found
+        }
+        String outer = describe(thrown);
+        if (root == thrown) return outer;
+        String inner = describe(root);
+        if (outer.length() <= Trail.CAUSE_CHARS && outer.contains(inner)) return outer;
+        String suffix = "; root cause: " + inner;
+        return Trail.cut(outer, Math.max(Trail.CAUSE_CHARS / 2, Trail.CAUSE_CHARS - suffix.length())) + suffix;
     }
 
     /** Describes an object of an application, such as what it has thrown, whatever its own description does. */

@@ -35,7 +35,12 @@ final class Notes {
     void failed(long sequence, Throwable thrown) {
         Note said = bySequence.getOrDefault(sequence, Note.NOTHING);
         if (!said.cause().isEmpty()) return;
-        put(sequence, new Note(said.retryAfterMillis(), said.deadLetterReason(), ApplicationFailures.describe(thrown)));
+        put(
+                sequence,
+                new Note(
+                        said.retryAfterMillis(),
+                        said.deadLetterReason(),
+                        ApplicationFailures.describeWithRootCause(thrown)));
     }
 
     /** Writes all of them, and forgets them. The broker passes over messages that were acknowledged meanwhile. */

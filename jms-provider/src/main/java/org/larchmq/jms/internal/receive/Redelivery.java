@@ -68,6 +68,22 @@ public final class Redelivery {
         returnAll(alsoGivesBack, false);
     }
 
+    /**
+     * Requeues the messages of a failed branch if the application has set a cause, delay or dead-letter reason for one of them.
+     * The branch's rollback would requeue them without these.
+     */
+    public void returnAllIfAnnotated() throws JMSException {
+        boolean hasNotes = false;
+        lock.lock();
+        try {
+            for (ConsumerInbox consumer : consumers)
+                hasNotes |= !consumer.notes().isEmpty();
+        } finally {
+            lock.unlock();
+        }
+        if (hasNotes) returnAll(() -> {});
+    }
+
     /** @param isOwnUnit whether the session's own unit of work ends, and not a branch */
     private void returnAll(Link.Step alsoGivesBack, boolean isOwnUnit) throws JMSException {
         suspend();

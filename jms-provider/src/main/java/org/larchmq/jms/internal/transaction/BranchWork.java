@@ -124,6 +124,7 @@ public final class BranchWork implements TransactedSends {
         groups.continueBranch(null);
         Binding.Route route = binding.usable();
         messages.unsent().renewTemporaries(route.transport());
+        if ((flags & XaFrames.FAIL) != 0) redelivery.returnAllIfAnnotated();
         acknowledgements.clear();
         inbox.encodeUnit(route.epoch(), acknowledgements);
         boolean isSuspended = collectFollowers(route);
