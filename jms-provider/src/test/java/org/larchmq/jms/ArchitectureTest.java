@@ -45,6 +45,7 @@ class ArchitectureTest {
                         "org.slf4j..",
                         "net.jpountz.lz4..",
                         "com.github.luben.zstd..",
+                        "org.springframework.transaction.support",
                         "org.larchmq.wire..",
                         "org.larchmq.message",
                         "org.larchmq.tls",
@@ -63,6 +64,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("net.jpountz..", "com.github.luben..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyOneClassNeedsSpring() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("SpringSynchronization")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.springframework..")
                 .check(CLASSES);
     }
 

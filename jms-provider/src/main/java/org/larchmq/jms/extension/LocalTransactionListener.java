@@ -15,6 +15,9 @@ public interface LocalTransactionListener {
     /**
      * Finds out how a local transaction has ended, perhaps one of another process in the same group. Called in a thread of
      * the provider. Say {@link Decision#ROLLBACK} only when the transaction cannot commit any more: it may still be running.
+     *
+     * <p>Must be thread-safe: several messages are checked at a time. It is also called right after a commit, to verify it; see
+     * {@link HalfMessage#commit} and {@link SpringTransactions}.
      */
     Decision check(HalfMessage half) throws Exception;
 }

@@ -1,11 +1,7 @@
 package org.larchmq.jms.extension;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
-import org.larchmq.jms.internal.half.Knowledge;
 
 /**
  * Has the transaction that Spring runs in this thread decide about half messages: they are delivered when it commits, and gone
@@ -16,20 +12,16 @@ import org.larchmq.jms.internal.half.Knowledge;
  * outbox.enter(connection, half.id()); // in the same transaction, for LocalTransactionListener.check
  * }</pre>
  *
- * <p>A rollback to a savepoint (propagation {@code NESTED}) may undo the work that a message is about. The commit then does not
- * decide the messages that were joined before that rollback: the broker asks {@link LocalTransactionListener#check}. Spring tells
- * of savepoints from version 6.2 on; with an earlier one, do not join in a nested transaction.
+ * <p>A commit that returns normally is no proof: PostgreSQL rolls back after any caught SQL error, and MySQL after a caught
+ * deadlock. So the messages are delivered only if their {@link OutboxTable} row exists after the commit, which also covers
+ * savepoints. After a commit that throws, the broker asks {@link LocalTransactionListener#check}.
  *
- * <p>A commit that fails decides nothing either, since the database may have committed without being able to say so.
- * Join before the commit begins: a callback such as {@code BEFORE_COMMIT} is too late to tell that from a rollback.
+ * <p>Without an outbox row, {@code check} is called after the commit; if it throws or answers {@code ROLLBACK}, the broker asks
+ * again later. In that case do not join from a {@code BEFORE_COMMIT} callback, nor in a nested transaction before Spring 6.2.
  *
- * <p>Looks for Spring's classes (spring-tx) when it is called: the client does not depend on them.
+ * <p>Requires {@code org.springframework:spring-tx}, an optional dependency of the client.
  */
 public final class SpringTransactions {
-    private static final String SUPPORT = "org.springframework.transaction.support.";
-    /** STATUS_COMMITTED and STATUS_ROLLED_BACK of Spring's TransactionSynchronization. */
-    private static final int COMMITTED = 0, ROLLED_BACK = 1;
-
     private SpringTransactions() {}
 
     /**
@@ -39,71 +31,13 @@ public final class SpringTransactions {
      */
     public static HalfMessage join(HalfMessage half) {
         try {
-            ClassLoader application = Thread.currentThread().getContextClassLoader();
-            Class<?> manager = Class.forName(SUPPORT + "TransactionSynchronizationManager", true, application);
-            Class<?> synchronization = Class.forName(SUPPORT + "TransactionSynchronization", true, application);
-            if (!isTrue(manager, "isActualTransactionActive") || !isTrue(manager, "isSynchronizationActive")) {
-                throw Unchecked.of(
-                        JmsErrors.illegalState("Spring runs no transaction in this thread that could decide about "
-                                + half + "; call this in a method that is @Transactional"));
-            }
-            Object end = Proxy.newProxyInstance(
-                    synchronization.getClassLoader(), new Class<?>[] {synchronization}, new EndOfTransaction(half));
-            manager.getMethod("registerSynchronization", synchronization).invoke(null, end);
-            half.begins();
+            SpringSynchronization.register(half);
             return half;
-        } catch (ReflectiveOperationException e) {
+        } catch (NoClassDefFoundError e) {
             throw Unchecked.of(JmsErrors.withCause(
-                    JmsErrors.illegalState("Spring's transactions are not there: add org.springframework:spring-tx"),
+                    JmsErrors.illegalState("Spring's transaction classes are missing: add org.springframework:spring-tx"
+                            + " to the class loader of the LarchMQ client"),
                     e));
-        }
-    }
-
-    private static boolean isTrue(Class<?> manager, String question) throws ReflectiveOperationException {
-        return (Boolean) manager.getMethod(question).invoke(null);
-    }
-
-    /** Stands for a TransactionSynchronization. */
-    private static final class EndOfTransaction implements InvocationHandler {
-        private final HalfMessage half;
-        private boolean mayBeUndone;
-        /** Spring reports most commits that fail as rolled back, also when only the database's answer was lost. */
-        private boolean mayBeCommitted;
-
-        EndOfTransaction(HalfMessage half) {
-            this.half = half;
-        }
-
-        @Override
-        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-            return switch (method.getName()) {
-                case "afterCompletion" -> {
-                    ended((Integer) arguments[0]);
-                    yield null;
-                }
-                case "beforeCommit" -> {
-                    mayBeCommitted = true;
-                    yield null;
-                }
-                case "savepointRollback" -> {
-                    mayBeUndone = true;
-                    yield null;
-                }
-                case "equals" -> proxy == arguments[0];
-                case "hashCode" -> System.identityHashCode(proxy);
-                case "toString" -> "the end of the transaction of " + half;
-                default -> InvocationHandler.invokeDefault(proxy, method, arguments);
-            };
-        }
-
-        private void ended(int status) {
-            half.ended();
-            half.decide(knowledge(status));
-        }
-
-        private Knowledge knowledge(int status) {
-            if (status == COMMITTED && !mayBeUndone) return Knowledge.COMMITTED;
-            return status == ROLLED_BACK && !mayBeCommitted ? Knowledge.ROLLED_BACK : Knowledge.UNKNOWN;
         }
     }
 }

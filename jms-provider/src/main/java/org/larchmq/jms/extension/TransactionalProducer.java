@@ -64,7 +64,7 @@ public final class TransactionalProducer {
             half.ended();
         }
         try {
-            return half.decide(knowledge(decision));
+            return decision == Decision.COMMIT ? half.commit(false) : half.decide(knowledge(decision));
         } finally {
             if (wasInterrupted) Thread.currentThread().interrupt(); // last, so that the broker is still told
         }
@@ -83,17 +83,19 @@ public final class TransactionalProducer {
             HalfFrames.Half half = preparation.prepare(group);
             List<Message> sent = messages.stream().map(Outgoing::message).toList();
             Instant now = Instant.ofEpochMilli(halves.brokerTimeMillis());
-            return new HalfMessage(halves.listeners(), group, half, new HalfMessage.Contents(sent, now, 0));
+            return new HalfMessage(halves.listeners(), group, half, new HalfMessage.Contents(sent, now, 0), listener)
+                    .trackOutbox();
         });
     }
 
     private Knowledge check(HalfListeners.Question question) throws Exception {
         Instant preparedAt = Instant.ofEpochMilli(question.preparedAtMillis());
         HalfMessage.Contents contents = new HalfMessage.Contents(question.messages(), preparedAt, question.checks());
-        return knowledge(listener.check(new HalfMessage(question.askedBy(), group, question.half(), contents)));
+        return knowledge(
+                listener.check(new HalfMessage(question.askedBy(), group, question.half(), contents, listener)));
     }
 
-    private static Knowledge knowledge(Decision decision) {
+    static Knowledge knowledge(Decision decision) {
         if (decision == Decision.COMMIT) return Knowledge.COMMITTED;
         return decision == Decision.ROLLBACK ? Knowledge.ROLLED_BACK : Knowledge.UNKNOWN;
     }

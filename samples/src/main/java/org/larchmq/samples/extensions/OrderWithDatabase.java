@@ -62,7 +62,7 @@ public final class OrderWithDatabase {
                 outbox.enter(connection, half.id());
                 statement.execute("INSERT INTO ORDERS VALUES (" + larches + ")");
                 connection.commit();
-                return Decision.COMMIT;
+                return Decision.COMMIT; // the client verifies this with check(): a commit can roll back silently
             } catch (SQLException e) {
                 return check(half); // perhaps only the answer to the commit was lost
             }

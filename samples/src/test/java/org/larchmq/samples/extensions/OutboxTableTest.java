@@ -3,7 +3,9 @@ package org.larchmq.samples.extensions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -75,6 +77,7 @@ class OutboxTableTest {
             assertThat(connection.getAutoCommit()).isFalse();
         }
         assertThat(outbox.decide(pool, "ID:1-1")).isEqualTo(Decision.ROLLBACK);
+        database.setAutoCommit(false);
         assertThatThrownBy(() -> outbox.enter(database, "ID:1-1"))
                 .as("the check has committed")
                 .isInstanceOf(SQLException.class);
@@ -119,12 +122,27 @@ class OutboxTableTest {
     @ValueSource(strings = {"-11:00", "+13:00"})
     void idsAreForgottenOnTimeWhateverTheTimeZoneOfTheirWriter(String zone) throws SQLException {
         try (Connection business = DriverManager.getConnection(url + ";TIME ZONE=" + zone)) {
+            business.setAutoCommit(false);
             outbox.enter(business, "ID:1-1");
+            business.commit();
         }
         assertThat(outbox.forgetBefore(database, Instant.now().minusSeconds(600)))
                 .isZero();
         assertThat(outbox.forgetBefore(database, Instant.now().plusSeconds(600)))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void sqlServerGetsADateTypeInsteadOfARowVersion() throws SQLException {
+        Connection sqlServer = answering(Connection.class, answering(DatabaseMetaData.class, "Microsoft SQL Server"));
+        assertThat(outbox.createStatement(sqlServer))
+                .contains("ENTERED_AT DATETIME2 NOT NULL")
+                .doesNotContain("TIMESTAMP");
+    }
+
+    private static <T> T answering(Class<T> type, Object answer) {
+        return type.cast(Proxy.newProxyInstance(
+                OutboxTableTest.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> answer));
     }
 
     @Test

@@ -3,19 +3,18 @@ package org.larchmq.jms.internal.half;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.message.Delivery;
 import org.larchmq.jms.internal.message.MessageDecoder;
 import org.larchmq.jms.internal.message.ObjectTrust;
-import org.larchmq.jms.internal.net.Threads;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
@@ -25,22 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the broker's questions about half messages: a connection's listeners, one for each group. They are called one after
- * the other, in a thread that lives only as long as there are questions. Safe from any thread.
+ * Answers the broker's questions about half messages: a connection's listeners, one for each group. Several checks run at a
+ * time, so that one that is blocked in the database does not delay the others. Safe from any thread.
  */
 public final class HalfListeners {
     private static final Logger LOG = LoggerFactory.getLogger(HalfListeners.class);
-    /** More than the broker asks at a time. */
-    private static final int MOST_WAITING = 1000;
 
     private final ApplicationFailures failures = new ApplicationFailures(LOG);
     private final Halves halves;
     private final ObjectTrust trust;
     private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
     private final Set<HalfFrames.Half> running = ConcurrentHashMap.newKeySet();
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private final ReentrantLock lock = new ReentrantLock();
-    private boolean hasThread;
+    /** Queued or being checked. The broker repeats its question, and a blocked check must not take a second thread. */
+    private final Set<HalfFrames.Half> checking = ConcurrentHashMap.newKeySet();
+
+    private final Executor checks = CheckExecutor.create("larchmq-checks");
+    private final CommitVerifier verifier = new CommitVerifier();
 
     public HalfListeners(Halves halves, ObjectTrust trust) {
         this.halves = halves;
@@ -59,6 +58,10 @@ public final class HalfListeners {
     /** Makes requests. */
     public Halves halves() {
         return halves;
+    }
+
+    public CommitVerifier verifier() {
+        return verifier;
     }
 
     /** Logs what listeners throw. */
@@ -103,42 +106,25 @@ public final class HalfListeners {
 
     /** Takes a question. Called by the thread that reads, and does not block. @param body a copy */
     public void asked(ByteBuffer body) {
-        lock.lock();
+        ByteReader in = new ByteReader(body);
+        String group = in.getShortString();
+        HalfFrames.Half half = HalfFrames.Half.decode(in);
+        Listener listener = listeners.get(group);
+        if (listener == null || !checking.add(half)) return;
+        boolean isQueued = false;
         try {
-            if (waiting.size() >= MOST_WAITING) return; // it is asked again
-            ByteReader in = new ByteReader(body);
-            String group = in.getShortString();
-            HalfFrames.Half half = HalfFrames.Half.decode(in);
-            Listener listener = listeners.get(group);
-            if (listener == null) return;
-            waiting.add(() -> answer(group, half, listener, in));
-            if (hasThread) return;
-            ClassLoader loader = listener.getClass().getClassLoader(); // not that of the thread that reads
-            Threads.forApplication(this::run, "larchmq-checks", loader)
-                    .start(); // may fail; the next question tries again
-            hasThread = true;
+            checks.execute(() -> answer(group, half, listener, in));
+            isQueued = true;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Too many checks are queued; the broker will ask again", e);
         } finally {
-            lock.unlock();
-        }
-    }
-
-    private void run() {
-        for (Runnable next = next(); next != null; next = next()) next.run();
-    }
-
-    private Runnable next() {
-        lock.lock();
-        try {
-            Runnable next = waiting.poll();
-            hasThread = next != null;
-            return next;
-        } finally {
-            lock.unlock();
+            if (!isQueued) checking.remove(half);
         }
     }
 
     private void answer(String group, HalfFrames.Half half, Listener listener, ByteReader in) {
         Knowledge answer = ask(group, half, listener, in);
+        checking.remove(half);
         Thread.interrupted(); // it was meant for this question, and would fail the next ones
         try {
             halves.decide(group, half, answer, true);

@@ -3,7 +3,7 @@
  * broker wants to know.
  *
  * <p>Called by: sessions and the extension package. Calls: sending, the link, messages. Threads: any; listeners are called
- * in a thread that lives only as long as there are questions. Start reading at {@link
+ * in threads that live only as long as there are questions. Start reading at {@link
  * org.larchmq.jms.internal.half.Halves}.
  */
 package org.larchmq.jms.internal.half;

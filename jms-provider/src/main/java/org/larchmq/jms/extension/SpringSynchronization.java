@@ -1,0 +1,74 @@
+package org.larchmq.jms.extension;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.error.Unchecked;
+import org.larchmq.jms.internal.half.Knowledge;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Decides a half message when its Spring transaction completes. The only class of the client that needs spring-tx. */
+@NullMarked
+final class SpringSynchronization implements TransactionSynchronization {
+    private final HalfMessage half;
+    private boolean rolledBackToSavepoint;
+    /** Spring reports most failed commits as rollbacks, even if only the database's reply was lost. */
+    private boolean commitAttempted;
+
+    private SpringSynchronization(HalfMessage half) {
+        this.half = half;
+    }
+
+    static void register(HalfMessage half) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            throw Unchecked.of(JmsErrors.illegalState(
+                    "No Spring transaction is active to decide " + half + "; call join() in a @Transactional method"));
+        }
+        TransactionSynchronizationManager.registerSynchronization(new SpringSynchronization(half));
+        half.begins();
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        rolledBackToSavepoint = true;
+    }
+
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        commitAttempted = true;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        half.ended();
+        if (status == STATUS_COMMITTED) committed();
+        else if (status == STATUS_ROLLED_BACK && !commitAttempted) rolledBack();
+        else half.decide(Knowledge.UNKNOWN);
+    }
+
+    /** Spring still holds the transaction's connection. Reading through it cannot exhaust the pool. */
+    private void committed() {
+        OutboxRow row = half.unverifiedRow();
+        if (row == null) {
+            committedWithoutOutbox();
+            return;
+        }
+        Knowledge verified = row.readBack(half.id());
+        if (verified == Knowledge.UNKNOWN) half.commit(true);
+        else half.decide(rolledBackToSavepoint ? verified : half.reportSilentRollback(verified));
+    }
+
+    /** A listener that denies the commit may have read a lagging replica, so its answer only postpones the decision. */
+    private void committedWithoutOutbox() {
+        if (rolledBackToSavepoint) half.decide(Knowledge.UNKNOWN);
+        else half.decideByCheck(true, answer -> answer == Decision.ROLLBACK ? Knowledge.UNKNOWN : Knowledge.COMMITTED);
+    }
+
+    /** The row may exist all the same: after an implicit commit, or a failed commit that began before the join. */
+    private void rolledBack() {
+        OutboxRow row = half.unverifiedRow();
+        if (row == null || row.readBack(half.id()) == Knowledge.ROLLED_BACK) half.decide(Knowledge.ROLLED_BACK);
+        else half.decideByCheck(true, TransactionalProducer::knowledge);
+    }
+}
