@@ -27,10 +27,12 @@
     <module>upgrade</module>
     <module>jms-provider</module>
     <module>embedded</module>
+    <module>spring-boot-starter</module>
     <module>ra-adapter</module>
     <module>server</module>
     <module>samples</module>
     <module>samples/order-service</module>
+    <module>samples/spring-order-service</module>
     <module>bench</module>
     <module>tck-runner</module>
   </modules>
@@ -52,6 +54,9 @@
     <netty.version>4.2.18.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <junit.version>5.14.4</junit.version>
     <h2.version>2.3.232</h2.version>
     <jmh.version>1.37</jmh.version>
   </properties>
@@ -70,6 +75,7 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-server</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>jakarta.jms</groupId><artifactId>jakarta.jms-api</artifactId><version>3.1.0</version></dependency>
@@ -105,8 +111,10 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
 
-      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.14.4</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version></dependency>
+      <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>3.5.11</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version></dependency>
       <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-client</artifactId><version>3.2</version></dependency>

@@ -23,6 +23,7 @@ class LogMessagesTest {
             "server",
             "jms-provider",
             "ra-adapter",
+            "spring-boot-starter",
             "embedded");
     /** Logs the texts of its callers, whose calls are checked. */
     private static final String PASSES_ON = "ApplicationFailures.java";
@@ -41,7 +42,9 @@ class LogMessagesTest {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (file.endsWith(PASSES_ON)) continue;
                     String source = Files.readString(file);
-                    assertThat(found("(LOG::(?:warn|error)|\\.(?:warn|error)\\(\\s*+(?!\\)|\"LMQ\\d{3} ).*)", source))
+                    assertThat(found(
+                                    "(LOG::(?:warn|error)|(?<!observation)\\.(?:warn|error)\\(\\s*+(?!\\)|\"LMQ\\d{3} ).*)",
+                                    source))
                             .as("without an id in " + file)
                             .isEmpty();
                     assertThat(found(SYSTEM_LOG, source))

@@ -1,0 +1,29 @@
+package org.larchmq.spring;
+
+import org.jspecify.annotations.NullMarked;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Replaces Boot 4's JMS health indicator, which blocks during failover. */
+@NullMarked
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
+class Boot4HealthConfiguration {
+    @Bean
+    @ConditionalOnEnabledHealthIndicator("jms")
+    @ConditionalOnMissingBean(name = {"jmsHealthIndicator", "jmsHealthContributor"})
+    HealthIndicator jmsHealthIndicator(ClientFactories clients, LarchProperties properties) {
+        BrokerProbe probe = new BrokerProbe(clients, properties.health().timeout());
+        return () -> {
+            BrokerProbe.Result result = probe.check();
+            return (result.isUp() ? Health.up() : Health.down())
+                    .withDetails(result.details())
+                    .build();
+        };
+    }
+}

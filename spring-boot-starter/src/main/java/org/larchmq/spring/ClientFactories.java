@@ -1,0 +1,53 @@
+package org.larchmq.spring;
+
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.jms.LarchXAConnectionFactory;
+import org.springframework.util.StringUtils;
+
+/** Creates client connection factories from the connection details. */
+@NullMarked
+final class ClientFactories {
+    /**
+     * About three seconds. Listener containers connect while the application starts and retry on their own, so the client's
+     * default wait of five minutes would only block startup and shutdown.
+     */
+    private static final int STARTUP_ATTEMPTS = 5;
+
+    private final LarchConnectionDetails details;
+    private final boolean failover;
+
+    ClientFactories(LarchConnectionDetails details, boolean failover) {
+        this.details = details;
+        this.failover = failover;
+    }
+
+    LarchConnectionFactory create() {
+        return configure(new LarchConnectionFactory(details.getBrokerUrl()));
+    }
+
+    LarchXAConnectionFactory createXa() {
+        return configure(new LarchXAConnectionFactory(details.getBrokerUrl()));
+    }
+
+    /** For the starter's own connections, which must not take the application's client id. */
+    LarchConnectionFactory createInternal() {
+        LarchConnectionFactory factory = create();
+        factory.setClientId("");
+        return factory;
+    }
+
+    private <F extends LarchConnectionFactory> F configure(F factory) {
+        if (StringUtils.hasLength(details.getUser())) factory.setUser(details.getUser());
+        if (StringUtils.hasLength(details.getPassword())) factory.setPassword(details.getPassword());
+        if (details.getSslBundle() != null) {
+            factory.enableTls(new BundleSocketFactory(() -> Objects.requireNonNull(details.getSslBundle())));
+        }
+        if (failover) factory.enableFailover();
+        // getUri() lists only the options that were set, under their canonical names
+        if (!factory.getUri().contains("startupMaxReconnectAttempts="))
+            factory.setStartupMaxReconnectAttempts(STARTUP_ATTEMPTS);
+        return factory;
+    }
+}

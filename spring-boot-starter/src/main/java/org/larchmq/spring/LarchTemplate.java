@@ -1,0 +1,159 @@
+package org.larchmq.spring;
+
+import io.micrometer.jakarta9.instrument.jms.DefaultJmsPublishObservationConvention;
+import io.micrometer.jakarta9.instrument.jms.JmsObservationDocumentation;
+import io.micrometer.jakarta9.instrument.jms.JmsPublishObservationContext;
+import io.micrometer.jakarta9.instrument.jms.JmsPublishObservationConvention;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.extension.LarchExtensions;
+import org.larchmq.jms.extension.Outgoing;
+import org.springframework.jms.connection.ConnectionFactoryUtils;
+import org.springframework.jms.connection.JmsResourceHolder;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.support.JmsUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
+
+/**
+ * Sends ordered, delayed, tagged, batch and transactional messages. Every call takes part in the current transaction:
+ *
+ * <ul>
+ *   <li>in a transaction of the application's DataSource, the messages are delivered if, and only if, it commits;
+ *   <li>otherwise, in a transacted listener or a JMS or XA transaction, they commit with the session;
+ *   <li>without a transaction, the call returns when the broker has confirmed them.
+ * </ul>
+ *
+ * <p>Methods return JMS message ids, and throw Spring's {@code JmsException} or, for the outbox, {@code DataAccessException}.
+ * Thread-safe.
+ */
+@NullMarked
+public class LarchTemplate {
+    private static final JmsPublishObservationConvention CONVENTION = new DefaultJmsPublishObservationConvention();
+
+    private final JmsTemplate jms;
+    private final @Nullable JdbcOutbox outbox;
+    private final boolean isXa;
+    private final ObservationRegistry observations;
+
+    LarchTemplate(JmsTemplate jms, @Nullable JdbcOutbox outbox, boolean isXa, ObservationRegistry observations) {
+        this.jms = jms;
+        this.outbox = outbox;
+        this.isXa = isXa;
+        this.observations = observations;
+    }
+
+    public String send(String destination, Object payload) {
+        return send(OutboundMessage.to(destination, payload));
+    }
+
+    /** See {@link OutboundMessage#group}. */
+    public String sendOrdered(String destination, Object payload, String group) {
+        return send(OutboundMessage.to(destination, payload).group(group));
+    }
+
+    /** See {@link OutboundMessage#delay}. */
+    public String sendDelayed(String destination, Object payload, Duration delay) {
+        return send(OutboundMessage.to(destination, payload).delay(delay));
+    }
+
+    /** See {@link OutboundMessage#tag}. */
+    public String sendTagged(String destination, Object payload, String tag) {
+        return send(OutboundMessage.to(destination, payload).tag(tag));
+    }
+
+    public String send(OutboundMessage message) {
+        return sendBatch(List.of(message)).get(0);
+    }
+
+    /** Sends all payloads or none. */
+    public List<String> sendBatch(String destination, List<?> payloads) {
+        return sendBatch(payloads.stream()
+                .map(payload -> OutboundMessage.to(destination, payload))
+                .toList());
+    }
+
+    /** Sends all messages or none, to any number of destinations. */
+    public List<String> sendBatch(List<OutboundMessage> messages) {
+        if (messages.isEmpty()) return List.of();
+        if (isWritableTransactionActive() && !isXa) {
+            if (outbox != null && outbox.isInTransaction()) {
+                return outbox.execute(session -> publish(session, messages, outbox::send));
+            }
+            Assert.state(
+                    isJmsTransactionActive(),
+                    "LarchTemplate cannot join the current transaction. It must be an open transaction of the primary DataSource, with"
+                            + " larchmq.outbox.enabled=true. To send regardless of its outcome, use JmsTemplate.");
+        }
+        return Objects.requireNonNull(
+                jms.execute((Session session) -> publish(session, messages, this::sendInSession)));
+    }
+
+    /** Synchronization has ended by the time an AFTER_COMMIT event listener runs. */
+    private static boolean isWritableTransactionActive() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    private boolean isJmsTransactionActive() {
+        Object resource =
+                TransactionSynchronizationManager.getResource(Objects.requireNonNull(jms.getConnectionFactory()));
+        Session session = resource instanceof JmsResourceHolder holder ? holder.getSession() : null;
+        try {
+            return session != null && session.getTransacted();
+        } catch (JMSException e) {
+            throw JmsUtils.convertJmsAccessException(e);
+        }
+    }
+
+    private void sendInSession(Session session, List<Outgoing> messages) throws JMSException {
+        LarchExtensions.of(session).send(messages);
+        boolean ownsTransaction = jms.isSessionTransacted()
+                && session.getTransacted()
+                && !ConnectionFactoryUtils.isSessionTransactional(session, jms.getConnectionFactory());
+        if (ownsTransaction) JmsUtils.commitIfNecessary(session);
+    }
+
+    private interface Sender {
+        void send(Session session, List<Outgoing> messages) throws JMSException;
+    }
+
+    /** The extensions bypass MessageProducer, which Spring instruments, so each message gets its observation here. */
+    private List<String> publish(Session session, List<OutboundMessage> messages, Sender sender) throws JMSException {
+        List<Outgoing> converted = new ArrayList<>(messages.size());
+        List<Observation> started = new ArrayList<>(messages.size());
+        try {
+            for (OutboundMessage message : messages) converted.add(message.convert(session, jms));
+            for (Outgoing each : converted) {
+                started.add(JmsObservationDocumentation.JMS_MESSAGE_PUBLISH.start(
+                        null, CONVENTION, () -> new JmsPublishObservationContext(each.message()), observations));
+            }
+            sender.send(session, converted);
+        } catch (JMSException | RuntimeException e) {
+            started.forEach(observation -> observation.error(e));
+            if (e instanceof JMSRuntimeException unchecked) throw checked(unchecked);
+            throw e;
+        } finally {
+            started.forEach(Observation::stop);
+        }
+        List<String> ids = new ArrayList<>(messages.size());
+        for (Outgoing each : converted) ids.add(each.message().getJMSMessageID());
+        return ids;
+    }
+
+    /** Spring translates only checked JMS exceptions. */
+    private static JMSException checked(JMSRuntimeException failure) {
+        if (failure.getCause() instanceof JMSException cause) return cause;
+        return new JMSException(failure.getMessage(), failure.getErrorCode(), failure);
+    }
+}

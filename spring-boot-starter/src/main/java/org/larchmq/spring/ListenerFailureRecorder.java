@@ -1,0 +1,95 @@
+package org.larchmq.spring;
+
+import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.jms.extension.LarchMessages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.jms.annotation.JmsBootstrapConfiguration;
+import org.springframework.jms.config.JmsListenerConfigUtils;
+import org.springframework.jms.config.JmsListenerContainerFactory;
+import org.springframework.jms.config.JmsListenerEndpoint;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.listener.AbstractMessageListenerContainer;
+import org.springframework.jms.listener.MessageListenerContainer;
+import org.springframework.jms.listener.SessionAwareMessageListener;
+import org.springframework.jms.listener.adapter.ListenerExecutionFailedException;
+
+/**
+ * Records a listener's exception on the message, so that it appears on the dead letter. Spring catches the exception and rolls
+ * back before any ErrorHandler runs, so the listener itself is wrapped: in container beans, and in every container that a
+ * factory creates for an endpoint.
+ */
+@NullMarked
+final class ListenerFailureRecorder implements BeanDefinitionRegistryPostProcessor, BeanPostProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerFailureRecorder.class);
+
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry definitions) {
+        String name = JmsListenerConfigUtils.JMS_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
+        if (!definitions.containsBeanDefinition(name)) return;
+        String definedBy = definitions.getBeanDefinition(name).getFactoryBeanName();
+        if (!JmsBootstrapConfiguration.class.getName().equals(definedBy)) return; // the application has its own
+        RootBeanDefinition replacement = new RootBeanDefinition(RecordingRegistry.class);
+        replacement.setDependsOn(LarchAutoConfiguration.CLIENT_FACTORIES); // containers close before an embedded broker
+        definitions.removeBeanDefinition(name);
+        definitions.registerBeanDefinition(name, replacement);
+    }
+
+    static class RecordingRegistry extends JmsListenerEndpointRegistry {
+        @Override
+        protected MessageListenerContainer createListenerContainer(
+                JmsListenerEndpoint endpoint, JmsListenerContainerFactory<?> factory) {
+            MessageListenerContainer created = super.createListenerContainer(endpoint, factory);
+            if (created instanceof AbstractMessageListenerContainer container) wrapListener(container);
+            return created;
+        }
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof AbstractMessageListenerContainer container) wrapListener(container);
+        return bean;
+    }
+
+    @SuppressWarnings("unchecked") // the container passes any Message as well
+    private static void wrapListener(AbstractMessageListenerContainer container) {
+        Object listener = container.getMessageListener();
+        if (listener instanceof SessionAwareMessageListener) {
+            var target = (SessionAwareMessageListener<Message>) listener;
+            SessionAwareMessageListener<Message> wrapper =
+                    (message, session) -> invoke(message, () -> target.onMessage(message, session));
+            container.setupMessageListener(wrapper);
+        } else if (listener instanceof MessageListener target) {
+            MessageListener wrapper = message -> invoke(message, () -> target.onMessage(message));
+            container.setupMessageListener(wrapper);
+        }
+    }
+
+    private interface Invocation<E extends Exception> {
+        void run() throws E;
+    }
+
+    private static <E extends Exception> void invoke(Message message, Invocation<E> listener) throws E {
+        try {
+            listener.run();
+        } catch (Throwable failure) {
+            recordCause(message, failure);
+            throw failure;
+        }
+    }
+
+    private static void recordCause(Message message, Throwable failure) {
+        Throwable wrapped = failure instanceof ListenerExecutionFailedException ? failure.getCause() : null;
+        try {
+            LarchMessages.onReturn(message).causeIfAbsent(wrapped == null ? failure : wrapped);
+        } catch (RuntimeException e) {
+            LOG.debug("Cannot record the cause; the message may be from another provider", e);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package org.larchmq.spring;
+
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.extension.LarchMessages;
+import org.larchmq.jms.extension.Outgoing;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.support.QosSettings;
+import org.springframework.util.Assert;
+
+/**
+ * A payload with its destination and options, for {@link LarchTemplate}. Options that are not set come from the application's
+ * JmsTemplate. Not thread-safe.
+ *
+ * <pre>{@code
+ * larch.send(OutboundMessage.toTopic("orders", order).group(order.id()).tag("paid"));
+ * }</pre>
+ */
+@NullMarked
+public final class OutboundMessage {
+    private final String destination;
+    private final @Nullable Boolean isTopic;
+    private final Object payload;
+    private final Map<String, Object> properties = new LinkedHashMap<>();
+    private @Nullable Supplier<Instant> deliveryTime;
+    private @Nullable Integer priority;
+    private @Nullable Duration timeToLive;
+
+    private OutboundMessage(String destination, @Nullable Boolean isTopic, Object payload) {
+        this.destination = Objects.requireNonNull(destination, "destination");
+        this.isTopic = isTopic;
+        this.payload = Objects.requireNonNull(payload, "payload");
+    }
+
+    /** Addresses a queue, or a topic if {@code spring.jms.pub-sub-domain} is true. */
+    public static OutboundMessage to(String destination, Object payload) {
+        return new OutboundMessage(destination, null, payload);
+    }
+
+    public static OutboundMessage toQueue(String queue, Object payload) {
+        return new OutboundMessage(queue, false, payload);
+    }
+
+    public static OutboundMessage toTopic(String topic, Object payload) {
+        return new OutboundMessage(topic, true, payload);
+    }
+
+    /** Messages of one group are consumed in order, by one consumer at a time. */
+    public OutboundMessage group(String group) {
+        return property("JMSXGroupID", group);
+    }
+
+    /** Consumers select tags with a selector on {@code JMS_LARCH_TAG}. */
+    public OutboundMessage tag(String tag) {
+        return property("JMS_LARCH_TAG", tag);
+    }
+
+    public OutboundMessage property(String name, Object value) {
+        properties.put(name, Objects.requireNonNull(value, name));
+        return this;
+    }
+
+    /** The delay counts from the send, by this machine's clock. */
+    public OutboundMessage delay(Duration delay) {
+        Assert.isTrue(!delay.isNegative(), () -> "The delay must not be negative, but is " + delay);
+        deliveryTime = () -> Instant.now().plus(delay);
+        return this;
+    }
+
+    public OutboundMessage deliverAt(Instant instant) {
+        Objects.requireNonNull(instant, "instant");
+        deliveryTime = () -> instant;
+        return this;
+    }
+
+    /** From 0 (lowest) to 9. */
+    public OutboundMessage priority(int priority) {
+        this.priority = priority;
+        return this;
+    }
+
+    /** Zero means that the message never expires. */
+    public OutboundMessage timeToLive(Duration timeToLive) {
+        this.timeToLive = timeToLive;
+        return this;
+    }
+
+    Outgoing convert(Session session, JmsTemplate defaults) throws JMSException {
+        Destination target = defaults.getDestinationResolver()
+                .resolveDestinationName(session, destination, isTopic == null ? defaults.isPubSubDomain() : isTopic);
+        Message message = Objects.requireNonNull(defaults.getMessageConverter(), "messageConverter")
+                .toMessage(payload, session);
+        message.setJMSDestination(target); // observations read it before the send
+        for (var property : properties.entrySet()) message.setObjectProperty(property.getKey(), property.getValue());
+        if (deliveryTime != null) {
+            LarchMessages.deliverAt(message, deliveryTime.get());
+        } else if (defaults.getDeliveryDelay() > 0) {
+            LarchMessages.deliverAt(message, Instant.now().plusMillis(defaults.getDeliveryDelay()));
+        }
+        QosSettings qos = defaults.isExplicitQosEnabled()
+                ? new QosSettings(defaults.getDeliveryMode(), defaults.getPriority(), defaults.getTimeToLive())
+                : new QosSettings();
+        if (priority != null) qos.setPriority(priority);
+        if (timeToLive != null) qos.setTimeToLive(timeToLive.toMillis());
+        return new Outgoing(target, message, qos.getDeliveryMode(), qos.getPriority(), qos.getTimeToLive());
+    }
+}

@@ -1,0 +1,181 @@
+package org.larchmq.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.ConnectionFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.larchmq.broker.Broker;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.TlsSettings;
+import org.larchmq.embedded.EmbeddedLarchMQ;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
+import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.jms.ConnectionFactoryUnwrapper;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.core.JmsTemplate;
+
+@Timeout(120)
+class ConnectionTest {
+    private final ApplicationContextRunner runner = Applications.runner();
+
+    @TempDir
+    Path directory;
+
+    static class IdleListener {
+        @JmsListener(destination = "idle")
+        void receive(String text) {}
+    }
+
+    private static Health health(ApplicationContext context) {
+        return context.getBean(HealthIndicator.class).health();
+    }
+
+    private static LarchConnectionFactory client(ApplicationContext context) {
+        return (LarchConnectionFactory) ConnectionFactoryUnwrapper.unwrap(context.getBean(ConnectionFactory.class));
+    }
+
+    @Test
+    void failoverIsOnByDefaultAndUrlOptionsAreKept() {
+        var remote = runner.withPropertyValues(
+                "larchmq.broker-url=tcp://broker:1?prefetch=7&startupMaxReconnectAttempts=-1");
+        remote.run(context -> {
+            assertThat(client(context).getUri()).startsWith("failover:(tcp://broker:1)");
+            assertThat(client(context).getPrefetch()).isEqualTo(7);
+            assertThat(client(context).getStartupMaxReconnectAttempts()).isEqualTo(-1);
+        });
+        remote.withPropertyValues("larchmq.failover=false")
+                .run(context -> assertThat(client(context).isFailover()).isFalse());
+    }
+
+    @Test
+    void connectionDetailsReplaceProperties() {
+        LarchConnectionDetails details = () -> "tcp://details:1";
+        runner.withPropertyValues(
+                        "larchmq.broker-url=tcp://properties:1",
+                        "larchmq.pool.enabled=true",
+                        "larchmq.pool.max-connections=3")
+                .withBean(LarchConnectionDetails.class, () -> details)
+                .run(context -> {
+                    assertThat(client(context).getUri()).contains("details:1");
+                    assertThat(context.getBean(JmsPoolConnectionFactory.class).getMaxConnections())
+                            .isEqualTo(3);
+                });
+    }
+
+    @Test
+    void applicationsOwnFactoryDisablesTheStarter() {
+        runner.withBean(ConnectionFactory.class, () -> new LarchConnectionFactory("tcp://own:1"))
+                .run(context -> assertThat(context)
+                        .hasSingleBean(JmsTemplate.class)
+                        .doesNotHaveBean(LarchConnectionDetails.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "larchmq.brokr-url=tcp://broker, larchmq.brokr-url",
+        "larchmq.broker-url=tcp://shop:confidential@broker:port, port",
+        "larchmq.pool.enabled=true, pooled-jms",
+        "larchmq.mode=embedded, larchmq-embedded",
+        "larchmq.ssl.bundle=missing, missing",
+        "larchmq.outbox.retention=7, at least 1h"
+    })
+    void mistakeStopsTheStartWithAReason(String property, String reason) {
+        runner.withClassLoader(new FilteredClassLoader(JmsPoolConnectionFactory.class, EmbeddedLarchMQ.class))
+                .withPropertyValues(property)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageNotContaining("confidential")
+                        .rootCause()
+                        .hasMessageContaining(reason));
+    }
+
+    @Test
+    void embeddedBrokerKeepsMessagesInItsDataDirectory() {
+        runner.withPropertyValues("larchmq.embedded.data-directory=" + directory)
+                .run(context -> context.getBean(LarchTemplate.class).send("kept", "order"))
+                .run(context -> assertThat(Queues.of(context).bodies("kept")).containsExactly("order"));
+    }
+
+    @Test
+    void sslBundleAndLoginAreUsed() throws Exception {
+        TlsFiles files = SelfSigned.write(directory, List.of("localhost"), 2);
+        String password = UUID.randomUUID() + "&%";
+        Authenticator users =
+                (user, given) -> CompletableFuture.completedFuture(user.equals("shop") && given.equals(password));
+        BrokerSettings defaults = BrokerSettings.defaults(directory);
+        BrokerSettings settings = defaults.with(defaults.network().withPort(0))
+                .with(users)
+                .with(new TlsSettings(0, files, TlsSettings.ClientCertificates.REQUIRED, false));
+        try (Broker broker = Broker.startInMemory(settings, 64 << 20)) {
+            var secured = runner.withPropertyValues(
+                    "larchmq.broker-url=tls://localhost:" + broker.tlsPort(),
+                    "larchmq.user=shop",
+                    "larchmq.password=" + password,
+                    "larchmq.ssl.bundle=mq",
+                    "larchmq.health.timeout=60s",
+                    "spring.ssl.bundle.pem.mq.truststore.certificate="
+                            + files.certificate().toUri(),
+                    "spring.ssl.bundle.pem.mq.keystore.certificate="
+                            + files.certificate().toUri(),
+                    "spring.ssl.bundle.pem.mq.keystore.private-key="
+                            + files.key().toUri());
+            secured.run(context -> {
+                context.getBean(LarchTemplate.class).send("secure", "order");
+                assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("secure"))
+                        .isEqualTo("order");
+            });
+            secured.withPropertyValues("larchmq.broker-url=tls://127.0.0.1:" + broker.tlsPort())
+                    .run(context -> assertThat(health(context).toString())
+                            .contains("DOWN", "127.0.0.1", "certificate")
+                            .doesNotContain(password));
+        }
+    }
+
+    /** Any wait for failover, which takes five minutes, exceeds the test's timeout. */
+    @Test
+    void healthStartAndShutdownDoNotWaitForAStoppedBroker() {
+        try (EmbeddedLarchMQ broker = EmbeddedLarchMQ.inMemory()) {
+            runner.withPropertyValues("larchmq.broker-url=" + broker.uri())
+                    .withBean(IdleListener.class)
+                    .run(context -> {
+                        await().atMost(Applications.WAIT)
+                                .until(() -> health(context).getStatus().equals(Status.UP));
+                        context.getBean(LarchTemplate.class).send("idle", "opens the cached connection");
+                        broker.close();
+                        assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+                    })
+                    .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.DOWN));
+        }
+    }
+
+    @Test
+    void silentBrokerIsDown() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+            runner.withPropertyValues(
+                            "larchmq.broker-url=tcp://127.0.0.1:" + silent.getLocalPort(),
+                            "larchmq.health.timeout=200ms")
+                    .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.DOWN));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.larchmq.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.Tracer;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.Message;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.tracing.BraveAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.tracing.MicrometerTracingAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jms.JmsException;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.connection.JmsTransactionManager;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Timeout(120)
+class LarchTemplateTest {
+    private final ApplicationContextRunner runner = Applications.runner();
+
+    @Test
+    void optionsAndTemplateDefaultsReachTheMessage() {
+        runner.withPropertyValues("spring.jms.template.priority=7").run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            Queues queues = Queues.of(context);
+            String id = larch.send(OutboundMessage.toQueue("q", "order")
+                    .group("42")
+                    .tag("paid")
+                    .property("amount", 5)
+                    .timeToLive(Duration.ofHours(1)));
+            Message message = queues.take("q");
+            assertThat(message.getJMSMessageID()).isEqualTo(id);
+            assertThat(message.getStringProperty("JMSXGroupID")).isEqualTo("42");
+            assertThat(message.getStringProperty("JMS_LARCH_TAG")).isEqualTo("paid");
+            assertThat(message.getIntProperty("amount")).isEqualTo(5);
+            assertThat(message.getJMSPriority()).isEqualTo(7);
+            assertThat(message.getJMSExpiration() - message.getJMSTimestamp()).isEqualTo(3_600_000);
+
+            larch.sendDelayed("delayed", "later", Duration.ofHours(1));
+            larch.sendDelayed("delayed", "soon", Duration.ofMillis(50));
+            assertThat(queues.take("delayed").getBody(String.class)).isEqualTo("soon");
+        });
+    }
+
+    @Test
+    void batchIsAllOrNothing() {
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            assertThatThrownBy(() -> larch.sendBatch(List.of(
+                            OutboundMessage.to("q", "valid"),
+                            OutboundMessage.to("q", "invalid").priority(10))))
+                    .isInstanceOf(JmsException.class)
+                    .hasStackTraceContaining("index 1");
+            assertThat(larch.sendBatch("q", List.of("a", "b")))
+                    .hasSize(2)
+                    .doesNotContainNull()
+                    .doesNotHaveDuplicates();
+            assertThat(Queues.of(context).bodies("q")).containsExactly("a", "b");
+        });
+    }
+
+    @Test
+    void joinsAJmsTransactionAndRejectsAForeignOne() {
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var jms = new TransactionTemplate(new JmsTransactionManager(context.getBean(ConnectionFactory.class)));
+            jms.executeWithoutResult(status -> {
+                larch.send("q", "rolled back");
+                status.setRollbackOnly();
+            });
+            jms.executeWithoutResult(
+                    status -> assertThat(larch.send("q", "committed")).startsWith("ID:"));
+            try (var other = new TestDatabase(TestDatabase.Product.H2)) {
+                var foreign = new TransactionTemplate(new DataSourceTransactionManager(other.pool));
+                assertThatThrownBy(() -> foreign.execute(status -> larch.send("q", "foreign")))
+                        .hasMessageContaining("cannot join");
+            }
+            assertThat(Queues.of(context).bodies("q")).containsExactly("committed");
+        });
+    }
+
+    record TraceReporter(Tracer tracer) {
+        @JmsListener(destination = "traced")
+        @SendTo("trace-ids")
+        String report() {
+            return tracer.currentSpan().context().traceId();
+        }
+    }
+
+    @Test
+    void listenerContinuesTheSendersTrace() {
+        runner.withConfiguration(AutoConfigurations.of(
+                        ObservationAutoConfiguration.class,
+                        BraveAutoConfiguration.class,
+                        MicrometerTracingAutoConfiguration.class))
+                .withBean(TraceReporter.class)
+                .run(context -> {
+                    String traceId = Observation.createNotStarted("request", context.getBean(ObservationRegistry.class))
+                            .observe(() -> {
+                                context.getBean(JmsTemplate.class).convertAndSend("traced", "a");
+                                context.getBean(LarchTemplate.class).sendBatch("traced", List.of("b", "c"));
+                                return context.getBean(Tracer.class)
+                                        .currentSpan()
+                                        .context()
+                                        .traceId();
+                            });
+                    for (int i = 0; i < 3; i++)
+                        assertThat(Queues.of(context).take("trace-ids").getBody(String.class))
+                                .isEqualTo(traceId);
+                });
+    }
+}

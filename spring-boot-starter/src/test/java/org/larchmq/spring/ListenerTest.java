@@ -1,0 +1,134 @@
+package org.larchmq.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
+import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
+import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
+import io.micrometer.observation.ObservationRegistry;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.extension.LarchMessages;
+import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
+import org.springframework.boot.jms.XAConnectionFactoryWrapper;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.config.SimpleJmsListenerEndpoint;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.transaction.jta.JtaTransactionManager;
+
+@Timeout(120)
+class ListenerTest {
+    record Forwarder(JmsTemplate jms, LarchTemplate larch) {
+        @JmsListener(destination = "in")
+        void forward(String text, Message message) {
+            jms.convertAndSend("out", text + " by JmsTemplate");
+            larch.send("out", text + " by LarchTemplate");
+            if (text.equals("explained")) LarchMessages.onReturn(message).cause(new IOException("own cause"));
+            if (!text.equals("good"))
+                throw new IllegalStateException(
+                        "cannot ship " + "x".repeat(1000), new RuntimeException(new SQLException("disk full")));
+        }
+    }
+
+    private final ApplicationContextRunner runner = Applications.runner().withBean(Forwarder.class);
+
+    private static String nextCause(Queues queues) throws JMSException {
+        Message deadLetter = queues.take("DLQ");
+        assertThat(deadLetter.getIntProperty("JMS_LARCH_DEAD_LETTER_ATTEMPTS")).isEqualTo(3);
+        return deadLetter.getStringProperty("JMS_LARCH_DEAD_LETTER_CAUSE");
+    }
+
+    /** Returns the cause on the dead letter. */
+    private static String assertAtomic(ApplicationContext context) throws JMSException {
+        Queues queues = Queues.of(context);
+        context.getBean(LarchTemplate.class).send("in", "bad");
+        String cause = nextCause(queues);
+        assertThat(queues.bodies("out")).isEmpty();
+        context.getBean(JmsTemplate.class).convertAndSend("in", "good");
+        await().atMost(Applications.WAIT)
+                .untilAsserted(() -> assertThat(queues.bodies("out"))
+                        .containsExactly("good by JmsTemplate", "good by LarchTemplate"));
+        return cause;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.jms.cache.enabled=true",
+                "spring.jms.cache.enabled=false",
+                "larchmq.pool.enabled=true",
+                "spring.jms.template.session.transacted=true"
+            })
+    void failedListenerSendsNothingAndItsRootCauseIsOnTheDeadLetter(String property) {
+        runner.withPropertyValues(property)
+                .withBean(ObservationRegistry.class, ObservationRegistry::create)
+                .run(context -> assertThat(assertAtomic(context))
+                        .startsWith("java.lang.IllegalStateException: cannot ship")
+                        .endsWith("root cause: java.sql.SQLException: disk full"));
+    }
+
+    @Test
+    void causeSetByTheApplicationIsKept() {
+        runner.run(context -> {
+            context.getBean(LarchTemplate.class).send("in", "explained");
+            assertThat(nextCause(Queues.of(context))).isEqualTo("java.io.IOException: own cause");
+        });
+    }
+
+    @Test
+    void causeIsRecordedForACustomFactoryAndALateEndpoint() {
+        runner.run(context -> {
+            var containers = new DefaultJmsListenerContainerFactory();
+            containers.setConnectionFactory(context.getBean(ConnectionFactory.class));
+            containers.setSessionAcknowledgeMode(Session.CLIENT_ACKNOWLEDGE);
+            var endpoint = new SimpleJmsListenerEndpoint();
+            endpoint.setId("late");
+            endpoint.setDestination("late");
+            endpoint.setMessageListener(message -> {
+                throw new ArithmeticException("late");
+            });
+            context.getBean(JmsListenerEndpointRegistry.class).registerListenerContainer(endpoint, containers, true);
+            context.getBean(LarchTemplate.class).send("late", "x");
+            assertThat(nextCause(Queues.of(context))).isEqualTo("java.lang.ArithmeticException: late");
+        });
+    }
+
+    @Test
+    void listenerIsAtomicUnderXa() {
+        for (String store : new String[] {null, "communicationStore", "stateStore"}) {
+            BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
+                    .setObjectStoreDir("target/narayana");
+        }
+        BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class).setTransactionStatusManagerEnable(false);
+        var narayana = com.arjuna.ats.jta.TransactionManager.transactionManager();
+        var pool = new JmsPoolXAConnectionFactory();
+        XAConnectionFactoryWrapper wrapper = factory -> {
+            pool.setConnectionFactory(factory);
+            pool.setTransactionManager(narayana);
+            return pool;
+        };
+        try {
+            runner.withBean(XAConnectionFactoryWrapper.class, () -> wrapper)
+                    .withBean(JtaTransactionManager.class, () -> new JtaTransactionManager(narayana))
+                    .run(context -> {
+                        assertThat(context).hasBean("nonXaJmsConnectionFactory");
+                        assertThat(assertAtomic(context)).contains("disk full");
+                    });
+        } finally {
+            pool.stop();
+        }
+    }
+}
