@@ -16,16 +16,14 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
 import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.MutualTls;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
 public final class Group implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Group.class);
     private static final long LOOK_SECONDS = 2, LATER_SECONDS = 4, GOODBYE_MILLIS = 500, LOOKS_TO_SETTLE = 5;
 
     private final String clusterName;
     private final Protocols protocols;
+    private final GroupFailures failures;
     private final String address;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("larchmq-group", true));
@@ -35,7 +33,6 @@ public final class Group implements AutoCloseable {
     private JChannel channel; // on the own thread; null until it is connected
     private View lastView;
     private long calmLooks;
-    private boolean hasComplained;
 
     /**
      * @param boundHost the address to listen on
@@ -45,6 +42,7 @@ public final class Group implements AutoCloseable {
     public Group(String clusterName, GroupSettings settings, String boundHost, String address, MutualTls tls) {
         this.clusterName = clusterName;
         this.address = address;
+        this.failures = new GroupFailures(settings);
         this.protocols =
                 new Protocols(settings, boundHost, Addresses.parse(address).getHostString(), tls);
     }
@@ -84,13 +82,7 @@ public final class Group implements AutoCloseable {
             channel.send(Sightings.greeting(address)); // repeated, since a merge of views loses messages
             merge.sendInfo();
         } catch (Exception | LinkageError e) { // the top of the thread, whose executor would drop the task in silence
-            LOG.debug("JGroups has failed", e);
-            if (hasComplained) return;
-            hasComplained = true;
-            LOG.warn(
-                    "LMQ518 JGroups discovery failed and will be retried; brokers that already know each"
-                            + " other are not affected: {}. Remedy: check cluster.groupPort and cluster.discovery",
-                    protocols.settings().withoutUrl(e.toString()));
+            failures.report(e);
         }
     }
 
@@ -104,7 +96,8 @@ public final class Group implements AutoCloseable {
     }
 
     private void connect() throws Exception {
-        JChannel made = new JChannel(protocols.stack()).name(address).setReceiver(sightings);
+        JChannel made =
+                new JChannel(protocols.stack(failures::report)).name(address).setReceiver(sightings);
         try {
             seed(made);
             channel = made.connect(clusterName);

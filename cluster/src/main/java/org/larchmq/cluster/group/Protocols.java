@@ -2,12 +2,11 @@ package org.larchmq.cluster.group;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.FD_ALL3;
-import org.jgroups.protocols.JDBC_PING2;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.NAKACK4;
 import org.jgroups.protocols.TCP;
@@ -28,10 +27,10 @@ import org.larchmq.cluster.link.MutualTls;
  */
 record Protocols(GroupSettings settings, String boundHost, String advertisedHost, MutualTls tls) {
     /** Returns new protocols, from the transport up. Times are in milliseconds. {@link KnownHeaders} lists their headers. */
-    List<Protocol> stack() throws IOException, SQLException {
+    List<Protocol> stack(Consumer<Exception> failures) throws IOException, SQLException {
         return List.of(
                 transport(),
-                discovery(),
+                discovery(failures),
                 new MERGE3().setMinInterval(10_000).setMaxInterval(30_000),
                 new FD_ALL3().setTimeout(30_000).setInterval(10_000),
                 new VERIFY_SUSPECT2().setTimeout(500),
@@ -56,22 +55,14 @@ record Protocols(GroupSettings settings, String boundHost, String advertisedHost
         return tcp;
     }
 
-    private Protocol discovery() throws IOException, SQLException {
+    private Protocol discovery(Consumer<Exception> failures) throws IOException, SQLException {
         String how = settings.discovery();
         if (how.equals(GroupSettings.SEEDS)) return new Seeds();
         if (how.startsWith(GroupSettings.DNS))
             return new DNS_PING().setValue("dns_query", how.substring(GroupSettings.DNS.length()));
         String user = settings.user().isEmpty() ? null : settings.user();
         String password = user == null ? null : settings.password().read();
-        DriverManager.getConnection(how, user, password).close(); // JGroups would only log that this fails
-        return new JDBC_PING2()
-                .setConnectionDriver(DriverManager.getDriver(how).getClass().getName())
-                .setConnectionUrl(how)
-                .setConnectionUsername(user)
-                .setConnectionPassword(password)
-                .setValue("register_shutdown_hook", false)
-                .setValue("remove_all_data_on_view_change", true)
-                .setValue("write_data_on_find", true);
+        return JdbcDiscovery.open(how, user, password, failures);
     }
 
     /** Asks the brokers that the links have found. They say their ports, so that any free one will do. */

@@ -123,7 +123,7 @@ class GroupTest {
     @Test
     void theDiagnosticsOfJGroupsAreOff() throws Exception {
         Protocols protocols = new Protocols(GroupSettings.DEFAULT, "127.0.0.1", "127.0.0.1", null);
-        try (JChannel channel = new JChannel(protocols.stack())) {
+        try (JChannel channel = new JChannel(protocols.stack(failure -> {}))) {
             var transport = channel.getProtocolStack().getTransport();
             assertThat(transport.getDiagnosticsHandler().isEnabled()).isFalse();
         }

@@ -48,7 +48,7 @@ final class TestChannels implements AutoCloseable {
 
     private JChannel make(Receiver receiver) throws Exception {
         Protocols protocols = new Protocols(GroupSettings.DEFAULT, "127.0.0.1", "127.0.0.1", null);
-        List<Protocol> stack = new ArrayList<>(protocols.stack());
+        List<Protocol> stack = new ArrayList<>(protocols.stack(failure -> {}));
         stack.add(1, new Recorder());
         JChannel channel = new JChannel(stack).setReceiver(receiver);
         channels.add(0, channel); // the coordinator is closed last
