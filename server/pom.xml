@@ -222,7 +222,8 @@
             <executions>
               <execution>
                 <id>deb</id>
-                <phase>package</phase>
+                <!-- after the assembly, before the checksums -->
+                <phase>pre-integration-test</phase>
                 <goals><goal>jdeb</goal></goals>
                 <configuration>
                   <deb>${project.build.directory}/larchmq-${project.version}.deb</deb>
