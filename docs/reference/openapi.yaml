@@ -8,7 +8,7 @@ paths:
   /health/live:
     get:
       operationId: health.live
-      summary: 200 unless the broker has failed, also during recovery.
+      summary: 'Liveness: 200 unless the broker has failed, also during recovery.'
       responses:
         '200':
           description: Done.
@@ -30,7 +30,7 @@ paths:
   /health/ready:
     get:
       operationId: health.ready
-      summary: 200 when clients are served, or sent on to a leader.
+      summary: 'Readiness: 200 when clients are served or redirected to a leader.'
       responses:
         '200':
           description: Done.
@@ -167,7 +167,7 @@ paths:
   /api/v1/logout:
     post:
       operationId: logout
-      summary: End the token of this request.
+      summary: Revoke the token of this request.
       responses:
         '200':
           description: Done.
@@ -2288,7 +2288,7 @@ paths:
         in: query
         required: false
         schema:
-          description: In a cluster, ask the leader in place of this broker.
+          description: In a cluster, ask the leader instead of this broker.
           type: boolean
   /api/v1/cluster/move:
     post:
@@ -2904,7 +2904,7 @@ components:
       scheme: basic
   responses:
     Problem:
-      description: What happened, and what to do now.
+      description: The error and its remedy.
       content:
         application/json:
           schema:

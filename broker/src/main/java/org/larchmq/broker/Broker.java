@@ -66,7 +66,7 @@ public final class Broker implements AutoCloseable {
     private final Host host = new Host() {
         @Override
         public void failed(RuntimeException cause) {
-            LOG.error("LMQ101 The broker stops: {}", cause.getMessage());
+            LOG.error("LMQ101 The broker is stopping: {}", cause.getMessage());
             failure.completeExceptionally(cause);
         }
 
@@ -157,11 +157,11 @@ public final class Broker implements AutoCloseable {
         } catch (StoreException | CannotJoin e) {
             boolean isInterrupted = Thread.currentThread().isInterrupted(); // java.nio has closed a file then
             broker.release();
-            throw new BrokerStartException(isInterrupted ? "the start was interrupted" : e.getMessage(), e);
+            throw new BrokerStartException(isInterrupted ? "startup was interrupted" : e.getMessage(), e);
         } catch (InterruptedException e) {
             broker.release();
             Thread.currentThread().interrupt();
-            throw new BrokerStartException("the start was interrupted", e);
+            throw new BrokerStartException("startup was interrupted", e);
         } catch (Exception e) {
             broker.release();
             boolean isKnown = e.getCause() instanceof CannotJoin || e.getCause() instanceof StoreException;
@@ -193,7 +193,7 @@ public final class Broker implements AutoCloseable {
         if (cluster == null) standAlone(disk, starting);
         else join(disk);
         watchLimits();
-        LOG.info("LarchMQ {} listens on {}", VERSION, clients);
+        LOG.info("LarchMQ {} is listening on {}", VERSION, clients);
     }
 
     /** Waits until the port is taken. */
@@ -214,8 +214,8 @@ public final class Broker implements AutoCloseable {
         if (storage instanceof Storage.OnDisk && Directory.isMember(disk)) {
             throw new BrokerStartException(
                     "the data directory " + settings.dataDirectory()
-                            + " belongs to a broker of a cluster, and its messages to all of them. Remedy: start it with"
-                            + " --cluster and the name of that cluster",
+                            + " belongs to a cluster member and cannot run standalone. Remedy: start it with --cluster and"
+                            + " the name of that cluster",
                     null);
         }
         directory.upgradeFormat();
@@ -251,8 +251,8 @@ public final class Broker implements AutoCloseable {
             member.listen(clients.port(), clients.tlsPort(), new Release(VERSION, EntryKinds.featureLevel()));
         } catch (IOException e) {
             throw new BrokerStartException(
-                    "cannot listen on port " + cluster.port() + " for the other brokers of the cluster: "
-                            + e.getMessage() + ". Remedy: choose another port with cluster.port",
+                    "cannot listen on port " + cluster.port() + " for replication: " + e.getMessage()
+                            + ". Remedy: choose another port with cluster.port",
                     e);
         }
         clients.checkRenewalsWith(member::checkRenewal);
@@ -313,7 +313,7 @@ public final class Broker implements AutoCloseable {
     private void ended(Throwable cause) {
         LOG.error("LMQ301 A task of the shard failed", cause);
         if (cause instanceof StoreException known && known.error().isPassing()) return;
-        RuntimeException failure = new IllegalStateException("the shard cannot go on: " + cause, cause);
+        RuntimeException failure = new IllegalStateException("the shard cannot continue: " + cause, cause);
         try {
             endShard(failure);
         } finally {
@@ -381,7 +381,7 @@ public final class Broker implements AutoCloseable {
     public BrokerStatus status() {
         ShardRuntime serving = runtime;
         if (serving == null)
-            throw new IllegalStateException("another broker of the cluster serves clients; ask that one");
+            throw new IllegalStateException("this broker is not the leader; send the request to the leader");
         BrokerStatus.Name name = new BrokerStatus.Name(VERSION, brokerId);
         long uptimeMillis = (System.nanoTime() - startedNanos) / 1_000_000;
         try {
@@ -396,7 +396,8 @@ public final class Broker implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            throw new IllegalStateException(closing.get() ? "the broker has stopped" : "the broker does not answer", e);
+            throw new IllegalStateException(
+                    closing.get() ? "the broker has stopped" : "the broker is not responding", e);
         }
     }
 
@@ -441,20 +442,20 @@ public final class Broker implements AutoCloseable {
             orderly = member == null ? stopAlone() : leaveCluster();
         } catch (InterruptedException e) {
             orderly = false;
-            LOG.error("LMQ303 The orderly stop was interrupted; the next start recovers");
+            LOG.error("LMQ303 Graceful shutdown was interrupted; the next start runs crash recovery");
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RuntimeException e) {
             orderly = false;
-            LOG.error("LMQ304 The orderly stop failed; the next start recovers", e);
+            LOG.error("LMQ304 Graceful shutdown failed; the next start runs crash recovery", e);
         }
         stoppedInOrder = release() && orderly;
-        LOG.info("LarchMQ has stopped{}", stoppedInOrder ? "" : " and could not keep everything; see above");
+        LOG.info("LarchMQ has stopped{}", stoppedInOrder ? "" : " but could not persist everything; see above");
         return stoppedInOrder;
     }
 
     private boolean stopAlone() throws InterruptedException, ExecutionException {
         endpoint.close();
-        boolean mayGoOn = await(shardLoop.submit(runtime.shard()::quiesce), "for what its thread is doing");
+        boolean mayGoOn = await(shardLoop.submit(runtime.shard()::quiesce), "for the current event loop task");
         shutDown(flushThread, "for the last flush");
         shutDown(checkpointThread, "for the checkpoint that is being written");
         return mayGoOn && await(shardLoop.submit(runtime::stop), "while non-persistent messages are stored");
@@ -462,7 +463,7 @@ public final class Broker implements AutoCloseable {
 
     /** Clients are sent to the next leader before their connections are closed. */
     private boolean leaveCluster() throws InterruptedException, ExecutionException {
-        boolean kept = await(member.leave(), "until another broker leads");
+        boolean kept = await(member.leave(), "for the leadership transfer");
         endpoint.close();
         member.close().get();
         shutDown(flushThread, "for the last flush");
@@ -478,14 +479,14 @@ public final class Broker implements AutoCloseable {
                 ShardRuntime stopping = runtime;
                 String progress =
                         stopping == null ? "" : ": " + stopping.shard().stopProgress();
-                LOG.info("The stop goes on {}{}", what, progress);
+                LOG.info("Shutdown is still waiting {}{}", what, progress);
             }
         }
     }
 
     private static void shutDown(ExecutorService executor, String what) throws InterruptedException {
         executor.shutdown();
-        while (!executor.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) LOG.info("The stop waits {}", what);
+        while (!executor.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) LOG.info("Shutdown is waiting {}", what);
     }
 
     /** Returns whether nothing went wrong. */
@@ -497,7 +498,7 @@ public final class Broker implements AutoCloseable {
             else if (runtime != null) closeStore();
             return true;
         } catch (RuntimeException e) {
-            LOG.error("LMQ305 Closing the data directory failed; the next start recovers", e);
+            LOG.error("LMQ305 Closing the data directory failed; the next start runs crash recovery", e);
             return false;
         } finally {
             // never interrupted: an interrupt closes the file that a thread is writing to

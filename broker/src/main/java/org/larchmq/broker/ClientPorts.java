@@ -80,7 +80,7 @@ final class ClientPorts implements AutoCloseable {
         if (settings.tls().isOn() && !isAnonymous) return;
         List<String> missing = new ArrayList<>();
         if (!settings.tls().isOn()) missing.add("TLS (tls.certificate and tls.key)");
-        if (isAnonymous) missing.add("a login for everybody (security.anonymous: false)");
+        if (isAnonymous) missing.add("authentication (security.anonymous: false)");
         throw new BrokerStartException(
                 "network.host '" + host + "' is reachable from other machines, which needs "
                         + String.join(" and ", missing) + ". Remedy: set that, or listen on 127.0.0.1."
@@ -97,8 +97,8 @@ final class ClientPorts implements AutoCloseable {
             boolean inUse = String.valueOf(e.getMessage()).contains("in use");
             throw new BrokerStartException(
                     inUse
-                            ? "another program listens on " + where + " already. Remedy: stop it, or choose"
-                                    + " another port with " + setting
+                            ? "another program is already listening on " + where
+                                    + ". Remedy: stop it, or choose another port with " + setting
                             : "cannot listen on " + where + ": " + e.getMessage()
                                     + ". Remedy: choose another address or port with network.host and " + setting,
                     e);

@@ -47,7 +47,7 @@ class BrokerTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> Broker.startInMemory(onPort(taken.getLocalPort()), CAPACITY))
                     .isInstanceOf(BrokerStartException.class)
-                    .hasMessageContaining("another program listens on");
+                    .hasMessageContaining("another program is already listening on");
         }
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (before.contains(thread) || !thread.getName().startsWith("larchmq")) continue;

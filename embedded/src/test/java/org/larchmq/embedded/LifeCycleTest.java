@@ -95,7 +95,7 @@ class LifeCycleTest {
         Throwable failure = catchThrowable(
                 () -> Broker.start(settings, port -> Thread.currentThread().interrupt()));
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(failure).hasMessage("the start was interrupted");
+        assertThat(failure).hasMessage("startup was interrupted");
         EmbeddedLarchMQ.inDirectory(directory).close();
     }
 

@@ -78,7 +78,7 @@ public final class TlsEnd implements AutoCloseable {
 
     private static void report(Tls tls, String again) {
         LOG.info(
-                "TLS{} shows the certificate of {}, which is valid until {}",
+                "TLS{} presents the certificate of {}, which is valid until {}",
                 again,
                 tls.certificate().getSubjectX500Principal(),
                 tls.certificate().getNotAfter().toInstant());
@@ -95,8 +95,9 @@ public final class TlsEnd implements AutoCloseable {
         ticksWithWaiting = waiting == 0 ? 0 : ticksWithWaiting % TICKS_BETWEEN_WARNINGS + 1;
         if (ticksWithWaiting != TICKS_UNTIL_WARNING) return;
         LOG.warn(
-                "LMQ420 {} TLS handshakes wait, because others from their addresses did not lead to a login. Remedy: look"
-                        + " for clients that are refused again and again, or for an attack; see tls.paceHandshakes",
+                "LMQ420 {} TLS handshakes are throttled, because earlier connections from their addresses"
+                        + " did not authenticate. Remedy: look for clients that are refused repeatedly, or for an"
+                        + " attack; see tls.paceHandshakes",
                 waiting);
     }
 
@@ -109,8 +110,7 @@ public final class TlsEnd implements AutoCloseable {
             looksWithTrouble = 0;
         } catch (TlsException e) {
             looksWithTrouble++;
-            if (looksWithTrouble == 2)
-                LOG.error("LMQ402 TLS goes on with the certificate that it has: {}", e.getMessage());
+            if (looksWithTrouble == 2) LOG.error("LMQ402 TLS keeps the previous certificate: {}", e.getMessage());
         }
     }
 

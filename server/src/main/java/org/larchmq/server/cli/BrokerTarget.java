@@ -19,7 +19,7 @@ final class BrokerTarget {
     @Option(
             names = "--context",
             paramLabel = "NAME",
-            description = "A broker from 'larchmq context list'; the current one if not given.")
+            description = "A broker from 'larchmq context list'. Default: the current context.")
     private String context;
 
     boolean hasDirectory() {
@@ -66,7 +66,7 @@ final class BrokerTarget {
         }
         throw new CommandException(
                 ExitCodes.NOT_RUNNING,
-                "no broker is running on %s; the last one, process %d, ended without an orderly stop"
+                "no broker is running on %s; the last one, process %d, did not shut down gracefully"
                         .formatted(directory, broker.pid()));
     }
 

@@ -60,14 +60,14 @@ final class Commands {
     private static final Map<String, String> GROUPS = Map.of(
             "destination", "List, create, configure, pause, purge and delete queues and topics.",
             "message", "Browse, send, move, copy, delete and redrive messages.",
-            "job", "Follow and cancel long changes of messages.",
+            "job", "Monitor and cancel bulk message operations.",
             "subscription", "List subscriptions with their lag, and delete durable ones.",
             "consumer", "List consumers.",
             "connection", "List and close connections.",
-            "schedule", "List, cancel and move delayed messages.",
-            "transactions", "List and decide prepared transactions and half messages.",
-            "keys", "List and release the keys of ordered messages.",
-            "logs", "Change what the broker logs.");
+            "schedule", "List, cancel and reschedule scheduled (delayed) messages.",
+            "transactions", "List, commit and roll back prepared XA branches and transactional (half) messages.",
+            "keys", "List and unblock message groups (JMSXGroupID).",
+            "logs", "Change the broker's log level.");
 
     private Commands() {}
 
@@ -97,7 +97,7 @@ final class Commands {
             case "role" -> Optional.of(new RoleCommand());
             case "permission" -> Optional.of(new PermissionCommand());
             case "tls" ->
-                Optional.of(GroupCommand.empty(name, "Make certificates for trying out.")
+                Optional.of(GroupCommand.empty(name, "Generate TLS certificates for testing.")
                         .addSubcommand("self-signed", new SelfSignedCommand()));
             case "verify" -> Optional.of(new VerifyCommand());
             case "repair" -> Optional.of(new RepairCommand());

@@ -31,7 +31,7 @@ final class StopCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "How long to wait; ${DEFAULT-VALUE} if not given.")
+            description = "Timeout in seconds, or a duration such as 2min. Default: ${DEFAULT-VALUE}.")
     private String timeout;
 
     @Option(

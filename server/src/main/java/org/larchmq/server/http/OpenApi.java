@@ -27,8 +27,8 @@ final class OpenApi {
     private final Map<String, Object> schemas = new TreeMap<>();
 
     private Map<String, Object> document() {
-        addProbe("live", "200 unless the broker has failed, also during recovery.");
-        addProbe("ready", "200 when clients are served, or sent on to a leader.");
+        addProbe("live", "Liveness: 200 unless the broker has failed, also during recovery.");
+        addProbe("ready", "Readiness: 200 when clients are served or redirected to a leader.");
         addProbe("voting", "200 when the broker is an in-sync voter of its cluster, or standalone and ready.");
         addProbe("checks", "200 unless a check is critical.");
         Map<String, Object> metrics =
@@ -53,11 +53,11 @@ final class OpenApi {
                         "Get a token for a password, a ticket, or with an empty body for the client certificate.",
                         content(JSON, schema(Logins.Token.class)))
                 .put("requestBody", body(Logins.PARAMETERS));
-        add("post", Operation.API + "logout", "End the token of this request.", content(JSON, type("object")));
+        add("post", Operation.API + "logout", "Revoke the token of this request.", content(JSON, type("object")));
         Operations.all().forEach(this::add);
         Object problem = Json.of(
                 "description",
-                "What happened, and what to do now.",
+                "The error and its remedy.",
                 "content",
                 content(JSON, schema(AdminException.Problem.class)));
         Object logins = Json.of(

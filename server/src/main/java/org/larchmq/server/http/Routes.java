@@ -87,7 +87,8 @@ final class Routes extends Handler.Abstract {
         try {
             reply = route(new Asked(request));
         } catch (IOException e) {
-            reply = Reply.of(AdminError.BAD_REQUEST.because("the body did not arrive whole", "send the request again"));
+            reply = Reply.of(
+                    AdminError.BAD_REQUEST.because("the request body is incomplete", "send the request again"));
         } catch (RuntimeException e) {
             reply = Reply.of(AdminException.of(e));
         }
@@ -109,13 +110,13 @@ final class Routes extends Handler.Abstract {
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
         if (method.equals(route.method)) return route.action.answer(asked);
         return Reply.of(AdminError.WRONG_METHOD.because(
-                        path + " does not take " + Trail.cut(method, 20), "use " + route.method))
+                        path + " does not accept " + Trail.cut(method, 20), "use " + route.method))
                 .with("Allow", route.method);
     }
 
     private void checkTls(Asked asked, String path) {
         if (!asked.isEncrypted())
-            throw AdminError.BAD_REQUEST.because("this port speaks HTTPS", "write https:// in the address");
+            throw AdminError.BAD_REQUEST.because("this port requires HTTPS", "write https:// in the address");
         boolean isRequired =
                 services.node().settings().tls().clientCertificates() == TlsSettings.ClientCertificates.REQUIRED;
         if (isRequired && asked.certificate().isEmpty() && !path.startsWith("/health/")) {
@@ -185,7 +186,7 @@ final class Routes extends Handler.Abstract {
                 Reply.of(
                         isLong
                                 ? AdminError.TOO_LARGE.because(
-                                        "address and headers have more than " + HttpServer.MOST_HEADER_BYTES + " bytes",
+                                        "URL and headers have more than " + HttpServer.MOST_HEADER_BYTES + " bytes",
                                         "shorten them")
                                 : AdminError.BAD_REQUEST.because(
                                         "this is LarchMQ's admin.port, and the request is not valid HTTP",

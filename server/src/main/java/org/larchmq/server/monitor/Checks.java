@@ -55,7 +55,7 @@ final class Checks {
         };
         String remedy = reading.phase() == Node.Phase.FOLLOWING
                 ? "Start the unreachable brokers; if a majority of the disks is lost, see 'larchmq cluster recover'"
-                : "Wait; the broker's log says how far it has come";
+                : "Wait; the broker's log shows its progress";
         return Check.of(Name.READY, false, !reading.isReady(), detail, remedy);
     }
 
@@ -77,8 +77,9 @@ final class Checks {
     }
 
     private static List<Check> store(StoreView store) {
-        String senders =
-                !store.acceptsMessages() ? "; sends are refused" : store.slowsSenders() ? "; senders are slowed" : "";
+        String senders = !store.acceptsMessages()
+                ? "; sends are refused"
+                : store.slowsSenders() ? "; producers are throttled" : "";
         return List.of(
                 Check.of(
                         Name.DISK,
@@ -90,9 +91,9 @@ final class Checks {
                         Name.MEMORY,
                         store.memoryBytes() >= NEARLY_ALL * store.memoryLimitBytes(),
                         false,
-                        "Non-persistent messages take " + Words.size(store.memoryBytes()) + " of "
+                        "Non-persistent messages use " + Words.size(store.memoryBytes()) + " of "
                                 + Words.size(store.memoryLimitBytes()),
-                        "Consume them, or raise limits.memoryBudget; further ones go to the disk"));
+                        "Consume them, or raise limits.memoryBudget; further ones spill to disk"));
     }
 
     private static List<Check> backlog(Backlog backlog, AdminSettings.Thresholds most) {
@@ -129,7 +130,7 @@ final class Checks {
         if (reading.certificate().isEmpty()) return Check.of(Name.CERTIFICATE, false, false, "TLS is off", "");
         Reading.Certificate certificate = reading.certificate().get();
         boolean unusable = !certificate.trouble().isEmpty();
-        String why = certificate.signer().isEmpty() ? "" : ", the end of " + certificate.signer() + " in its chain";
+        String why = certificate.signer().isEmpty() ? "" : ", the expiry of " + certificate.signer() + " in its chain";
         return Check.of(
                 Name.CERTIFICATE,
                 reading.at().plus(RENEWAL).isAfter(certificate.expires()),

@@ -88,14 +88,17 @@ public final class Metrics {
 
     private void state(Reading reading, List<Check> checks) {
         out.gauge("larchmq_version", "Always 1; the label has the version.", 1, "version", Node.version());
-        out.gauge("larchmq_ready", "1 when clients are served here or sent on to a leader.", reading.isReady() ? 1 : 0);
+        out.gauge(
+                "larchmq_ready",
+                "1 when clients are served here or redirected to a leader.",
+                reading.isReady() ? 1 : 0);
         out.gauge(
                 "larchmq_serving",
-                "1 when this broker stands alone or leads, and serves clients.",
+                "1 when this broker is standalone or the leader, and serves clients.",
                 reading.phase() == Node.Phase.SERVING ? 1 : 0);
         out.gauge(
                 "larchmq_recovery_ratio",
-                "Part of the log that recovery has read.",
+                "Fraction of the log that recovery has replayed.",
                 reading.recoveredPercent() / 100.0);
         for (Check check : checks)
             out.gauge(
@@ -107,16 +110,16 @@ public final class Metrics {
         reading.certificate().ifPresent(certificate -> {
             out.gauge(
                     "larchmq_certificate_expiry_timestamp_seconds",
-                    "When the first certificate of the chain expires.",
+                    "Earliest expiry time in the certificate chain.",
                     certificate.expires().getEpochSecond());
             out.gauge(
                     "larchmq_certificate_unusable",
-                    "1 when the files of TLS cannot be used.",
+                    "1 when the TLS files cannot be used.",
                     certificate.trouble().isEmpty() ? 0 : 1);
         });
         out.gauge(
                 "larchmq_replicas_missing",
-                "Brokers of the cluster that are away or behind, or that it lacks to have cluster.replicas.",
+                "Cluster members that are unreachable, lagging, or missing from cluster.replicas.",
                 reading.cluster().map(Metrics::missingReplicas).orElse(0L));
     }
 
@@ -130,14 +133,15 @@ public final class Metrics {
 
     private void vitals(Inspection.Vitals vitals) {
         out.gauge("larchmq_connections", "Open connections of messaging clients.", vitals.connections());
-        out.gauge("larchmq_connections_limit", "Connections that are accepted at most.", vitals.maxConnections());
-        out.counter("larchmq_logins", "Accepted logins, of messaging clients and over HTTP.", vitals.logins());
+        out.gauge("larchmq_connections_limit", "Maximum number of connections.", vitals.maxConnections());
+        out.counter(
+                "larchmq_logins", "Successful authentications, of messaging clients and over HTTP.", vitals.logins());
         out.counter(
                 "larchmq_logins_refused",
-                "Refused logins, of messaging clients and over HTTP.",
+                "Failed authentications, of messaging clients and over HTTP.",
                 vitals.refusedLogins());
-        out.counter("larchmq_scrub_read_bytes", "Bytes that the search for damage has read.", vitals.scrubbedBytes());
-        out.gauge("larchmq_scrub_damaged_places", "Damaged places that the search has found.", vitals.damagedPlaces());
+        out.counter("larchmq_scrub_read_bytes", "Bytes read by the scrub.", vitals.scrubbedBytes());
+        out.gauge("larchmq_scrub_damaged_places", "Corrupt ranges found by the scrub.", vitals.damagedPlaces());
         for (ErrorCode code : ErrorCode.values()) {
             long refused = vitals.refusals().getOrDefault(code, 0L);
             if (refused > 0 || USUAL_REFUSALS.contains(code))
@@ -153,30 +157,30 @@ public final class Metrics {
     private void messages(Figures figures) {
         Backlog backlog = figures.backlog();
         counts("larchmq_", figures.counts());
-        out.gauge("larchmq_messages_unsettled", "Messages that wait or that consumers hold.", backlog.unsettled());
-        out.gauge("larchmq_messages_delayed", "Messages whose delivery time has not come.", figures.delayed());
-        out.gauge(
-                "larchmq_dead_letters",
-                "Messages in queues for dead letters and expired messages.",
-                backlog.deadLetters());
+        out.gauge("larchmq_messages_unsettled", "Backlog: pending and unacknowledged messages.", backlog.unsettled());
+        out.gauge("larchmq_messages_delayed", "Scheduled messages that are not yet due.", figures.delayed());
+        out.gauge("larchmq_dead_letters", "Messages in dead-letter and expiry queues.", backlog.deadLetters());
         out.gauge(
                 "larchmq_lag_messages",
                 "The longest backlog of a queue or subscription.",
                 backlog.lag().value());
         out.gauge(
                 "larchmq_oldest_message_age_seconds",
-                "Age of the oldest unsettled message that is no dead letter.",
+                "Age of the oldest unacknowledged message, excluding dead letters.",
                 backlog.oldestSeconds().value());
         out.gauge("larchmq_consumers", "Open consumers.", backlog.consumers());
         out.gauge("larchmq_queues", "Queues, temporary ones included.", backlog.queues());
         out.gauge("larchmq_topics", "Topics, temporary ones included.", backlog.topics());
-        out.gauge("larchmq_transactions_undecided", "Prepared XA branches and half messages.", figures.undecided());
+        out.gauge(
+                "larchmq_transactions_undecided",
+                "Prepared XA branches and transactional messages.",
+                figures.undecided());
     }
 
     private void counts(String prefix, Counts counts, String... labels) {
         out.counter(
                 prefix + "messages_in",
-                "Messages that arrived in a destination: sent, due, moved or given up.",
+                "Messages that arrived in a destination: sent, due, moved or dead-lettered.",
                 counts.in(),
                 labels);
         out.counter(prefix + "messages_out", "Deliveries to consumers.", counts.out(), labels);
@@ -186,11 +190,11 @@ public final class Metrics {
                 counts.acknowledged(),
                 labels);
         out.counter(prefix + "messages_redelivered", "Deliveries with JMSRedelivered.", counts.redelivered(), labels);
-        out.counter(prefix + "messages_dead_lettered", "Messages that were given up.", counts.deadLettered(), labels);
+        out.counter(prefix + "messages_dead_lettered", "Dead-lettered messages.", counts.deadLettered(), labels);
         out.counter(prefix + "messages_expired", "Messages that expired in the broker.", counts.expired(), labels);
         out.counter(
                 prefix + "messages_dropped",
-                "Messages that subscriptions lost to limit.whenFull=drop-oldest.",
+                "Messages dropped from subscriptions by limit.whenFull=drop-oldest.",
                 counts.dropped(),
                 labels);
     }
@@ -200,13 +204,13 @@ public final class Metrics {
         out.gauge("larchmq_disk_free_bytes", "Free space on the disk of the data directory.", store.diskFreeBytes());
         out.gauge(
                 "larchmq_disk_reserved_bytes", "Free space below which sends are refused.", store.diskReservedBytes());
-        out.gauge("larchmq_memory_bytes", "Memory that non-persistent messages take.", store.memoryBytes());
+        out.gauge("larchmq_memory_bytes", "Memory used by non-persistent messages.", store.memoryBytes());
         out.gauge("larchmq_memory_limit_bytes", "The setting limits.memoryBudget.", store.memoryLimitBytes());
-        out.histogram("larchmq_flush_seconds", "Duration of a flush of the log.", latencies.flushNanos(), 1e9);
+        out.histogram("larchmq_flush_seconds", "Latency of a log flush (fsync).", latencies.flushNanos(), 1e9);
         out.histogram("larchmq_batch_bytes", "Bytes that one flush makes durable.", latencies.flushBytes(), 1);
         out.histogram(
                 "larchmq_send_seconds",
-                "From storing a persistent message outside transactions to its commitment; one in 64 is timed.",
+                "Commit latency of non-transacted persistent messages, sampled 1 in 64.",
                 latencies.sendNanos(),
                 1e9);
     }
@@ -216,17 +220,17 @@ public final class Metrics {
         counts("larchmq_destination_", view.counts(), labels);
         out.gauge(
                 "larchmq_destination_messages_unsettled",
-                "Messages that wait or that consumers hold.",
+                "Backlog: pending and unacknowledged messages.",
                 view.unsettled(),
                 labels);
         out.gauge(
                 "larchmq_destination_messages_delayed",
-                "Messages whose delivery time has not come.",
+                "Scheduled messages that are not yet due.",
                 view.delayed(),
                 labels);
         out.gauge(
                 "larchmq_destination_oldest_message_age_seconds",
-                "Age of the first unsettled message.",
+                "Age of the first unacknowledged message.",
                 view.oldestSeconds(),
                 labels);
         out.gauge("larchmq_destination_consumers", "Open consumers.", view.consumers(), labels);
@@ -236,12 +240,12 @@ public final class Metrics {
         String[] labels = {"destination", view.destination(), "subscription", view.name(), "client", view.client()};
         out.gauge(
                 "larchmq_subscription_lag_messages",
-                "Messages that a durable subscription has not settled.",
+                "Consumer lag: the backlog of a durable subscription.",
                 view.lag(),
                 labels);
         out.gauge(
                 "larchmq_subscription_lag_seconds",
-                "Age of the first message that it has not settled.",
+                "Age of the first unacknowledged message of a durable subscription.",
                 view.lagSeconds(),
                 labels);
     }
@@ -249,7 +253,7 @@ public final class Metrics {
     private void jvm() {
         var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         out.gauge("jvm_memory_used_bytes", "Heap in use.", heap.getUsed(), "area", "heap");
-        out.gauge("jvm_memory_max_bytes", "Heap at most.", heap.getMax(), "area", "heap");
+        out.gauge("jvm_memory_max_bytes", "Maximum heap size.", heap.getMax(), "area", "heap");
         out.gauge(
                 "jvm_threads_current",
                 "Live threads.",
@@ -268,7 +272,7 @@ public final class Metrics {
                 ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
         out.counter(
                 "process_cpu_seconds",
-                "Processor time of the process.",
+                "CPU time of the process.",
                 ProcessHandle.current()
                                 .info()
                                 .totalCpuDuration()

@@ -106,7 +106,7 @@ public final class Node {
 
     private static AdminException notLeader() {
         return AdminError.NOT_LEADER.because(
-                "this needs the leader of the cluster, and none has answered this broker",
+                "this operation needs the cluster leader, and no leader has responded to this broker",
                 "see why with 'larchmq overview', and try again");
     }
 
@@ -160,6 +160,6 @@ public final class Node {
     private static AdminException noAnswer() {
         return AdminError.NO_ANSWER.because(
                 "the broker did not answer in time, and a change may still take effect",
-                "run 'larchmq check', and look at the state before you repeat a change");
+                "run 'larchmq check', and check the state before you repeat a change");
     }
 }

@@ -74,7 +74,7 @@ public final class LeaderChecks {
         }
         if (overview.isEmpty()) return missing("No leader has answered");
         if (!Json.word(Node.Phase.SERVING).equals(overview.get().get("phase")))
-            return missing("The broker that was asked leads no more");
+            return missing("The queried broker is no longer the leader");
         List<Check> checks = new ArrayList<>();
         for (Map<String, Object> check : Json.objects(overview.get().get("checks"))) checks.add(Check.read(check));
         checks.add(new Check(Check.Name.LEADER, Check.Status.OK, "The leader has sent its checks", ""));
@@ -86,6 +86,6 @@ public final class LeaderChecks {
                 Check.Name.LEADER,
                 Check.Status.CRITICAL,
                 why + ", so replicas, disk, memory and messages are not checked",
-                "See who leads with 'larchmq cluster status', and run the check there"));
+                "Find the leader with 'larchmq cluster status', and run the check there"));
     }
 }

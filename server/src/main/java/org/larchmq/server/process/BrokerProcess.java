@@ -94,7 +94,7 @@ public final class BrokerProcess {
      */
     public int run() throws BrokerStartException {
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> LOG.error("LMQ306 Thread {} has ended: {}", thread.getName(), failure, failure));
+                (thread, failure) -> LOG.error("LMQ306 Thread {} has died: {}", thread.getName(), failure, failure));
         Thread onSignal = new Thread(this::stopOnSignal, "larchmq-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         Broker broker;
@@ -141,7 +141,7 @@ public final class BrokerProcess {
             awaitEnd(CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure()), here);
             String removed = broker.removed().getNow("");
             if (removed.isEmpty()) LOG.info("Stopping");
-            else LOG.warn("LMQ307 This broker stops: {}", removed);
+            else LOG.warn("LMQ307 This broker is stopping: {}", removed);
         } catch (ExecutionException e) {
             failed(e.getCause());
         } catch (InterruptedException e) {
@@ -180,7 +180,7 @@ public final class BrokerProcess {
                         failed(cause);
                         if (finished.await(END_AFTER_FAILURE_SECONDS, TimeUnit.SECONDS)) return;
                         LOG.error(
-                                "LMQ309 The broker did not end within {} s; ending the process",
+                                "LMQ309 The broker did not shut down within {} s; terminating the process",
                                 END_AFTER_FAILURE_SECONDS);
                         closeOutputs();
                     } catch (InterruptedException e) {
@@ -198,7 +198,7 @@ public final class BrokerProcess {
             if (!broker.stop()) exitCode.compareAndSet(0, BROKER_FAILED);
         } catch (RuntimeException | Error e) {
             if (exitCode.compareAndSet(0, BROKER_FAILED)) {
-                LOG.error("LMQ310 The broker could not be stopped in order: {}", e.getMessage(), e);
+                LOG.error("LMQ310 The broker could not shut down gracefully: {}", e.getMessage(), e);
             }
         }
     }

@@ -77,7 +77,8 @@ public record RunningBroker(
      * @throws IOException also when the file is not one of ours
      */
     public static Optional<RunningBroker> read(Path dataDirectory) throws IOException {
-        if (Files.isRegularFile(dataDirectory)) throw new IOException(dataDirectory + " is a file, no data directory");
+        if (Files.isRegularFile(dataDirectory))
+            throw new IOException(dataDirectory + " is a file, not a data directory");
         Path file = fileIn(dataDirectory);
         Properties properties = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
@@ -98,7 +99,7 @@ public record RunningBroker(
                     properties.getProperty("admin", ""),
                     properties.getProperty("secret", "")));
         } catch (IllegalArgumentException | java.time.DateTimeException e) {
-            throw new IOException(file + " is damaged. Remedy: delete it when no broker uses the directory", e);
+            throw new IOException(file + " is corrupt. Remedy: delete it when no broker uses the directory", e);
         }
     }
 

@@ -96,7 +96,7 @@ public final class UsersFile implements RuleStore {
             throw new UsersFileException("the users file " + file + " cannot be read: " + e
                     + ". Remedy: restore it, and let the broker's user read it");
         } catch (IllegalArgumentException e) {
-            throw new UsersFileException("the users file " + file + " is invalid:  " + e.getMessage()
+            throw new UsersFileException("the users file " + file + " is invalid: " + e.getMessage()
                     + ". Remedy: correct it, or restore it from a backup");
         }
     }

@@ -175,7 +175,7 @@ class LarchCommandTest {
                 .write(directory);
 
         assertThat(execute("status", "--data", directory.toString())).isEqualTo(ExitCodes.NOT_RUNNING);
-        assertThat(err.toString()).contains("process " + here.pid() + ", ended without an orderly stop");
+        assertThat(err.toString()).contains("process " + here.pid() + ", did not shut down gracefully");
     }
 
     private int withInput(String input, String... arguments) {

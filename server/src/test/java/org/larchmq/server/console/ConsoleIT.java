@@ -279,7 +279,7 @@ class ConsoleIT {
                 .type("value", "3")
                 .confirm("Change", "to 3")
                 .click("Reset")
-                .confirm("Reset", "Took back");
+                .confirm("Reset", "Unset");
         browser.click("Purge").sees("Would delete 11 messages").confirm("Purge", "Job");
         assertHolds("archive", 0);
         browser.click("Delete queue").confirm("Delete queue", "Deleted").sees("Total in");
@@ -307,9 +307,9 @@ class ConsoleIT {
         shop.failKey("steps", "second");
         browser.go("destination?name=steps&tab=Keys")
                 .clickInRow("first", "Retry")
-                .confirm("Retry", "again")
+                .confirm("Retry", "Redelivering")
                 .clickInRow("second", "Give up")
-                .confirm("Give up", "dead letters");
+                .confirm("Give up", "dead-letter queue");
         shop.send("invoices", 1_000);
         broker.call("destination purge", "queue", "invoices", "rate", 1);
         browser.go("jobs").click("Cancel job").confirm("Cancel job", "Job").sees("cancelled");

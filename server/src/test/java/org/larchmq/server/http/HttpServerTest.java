@@ -190,7 +190,7 @@ class HttpServerTest {
                     .hasMessageContaining("requires a client certificate");
             assertThatThrownBy(() -> new AdminClient(url, TlsFiles.of(null, null, ann.certificate()), "").logIn("", ""))
                     .hasMessageContaining("--trust");
-            assertThat(raw(url, "GET https://x/health/live HTTP/1.0\r\n\r\n")).contains("this port speaks HTTPS");
+            assertThat(raw(url, "GET https://x/health/live HTTP/1.0\r\n\r\n")).contains("this port requires HTTPS");
 
             TlsFiles next = SelfSigned.write(data.resolve("next"), List.of("127.0.0.1"), 300);
             Files.copy(next.certificate(), own.certificate(), StandardCopyOption.REPLACE_EXISTING);

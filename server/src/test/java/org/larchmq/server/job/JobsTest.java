@@ -122,7 +122,7 @@ class JobsTest {
             assertThatThrownBy(() -> {
                         for (int i = 0; i < Jobs.MOST_RUNNING; i++) jobs.start(anHourEach, "eve", ended -> {});
                     })
-                    .hasMessageContaining("user 'eve' has 4 jobs running");
+                    .hasMessageContaining("user 'eve' already has 4 jobs running");
             jobs.start(anHourEach, "ann", ended -> {});
         }
     }

@@ -28,7 +28,7 @@ class LiveSettingsTest {
             Map.of(
                             "network:\n  host: 0.0.0.0\n", "needs TLS",
                             "tls:\n  certificate: missing.pem\n  key: missing.key\n", "missing.",
-                            "security:\n  usersFile: others.yaml\n", "damaged")
+                            "security:\n  usersFile: others.yaml\n", "is invalid")
                     .forEach((file, why) -> assertThatThrownBy(() -> reload(broker, file), file)
                             .hasMessageContainingAll(why, "nothing was changed"));
         }

@@ -55,7 +55,7 @@ class BrokerProcessTest {
                     .doesNotContain("\tat ")
                     .contains("Java " + System.getProperty("java.version"), "heap up to", "direct memory up to")
                     .contains("Data directory " + data, "store.flush=sync", "0 users in", "security.anonymous=true")
-                    .contains("limits.maxMessage=100MiB", "network.port=0", "listens on 127.0.0.1:" + port);
+                    .contains("limits.maxMessage=100MiB", "network.port=0", "is listening on 127.0.0.1:" + port);
             assertThat(RunningBroker.read(data)).isEmpty();
         }
     }
@@ -96,7 +96,7 @@ class BrokerProcessTest {
             String port = Integer.toString(taken.getLocalPort());
             try (LarchProcess broker = LarchProcess.main(
                     directory, "start", "--data", directory.resolve("data").toString(), "--port", port)) {
-                assertRefused(broker, "another program listens on 127.0.0.1:" + port);
+                assertRefused(broker, "another program is already listening on 127.0.0.1:" + port);
             }
             assertThat(directory.resolve("data")).doesNotExist();
         }
@@ -243,7 +243,7 @@ class BrokerProcessTest {
             broker.terminate();
             assertThat(broker.nextLine()).isEqualTo("LarchMQ stopped after a failure; its log says why");
             assertThat(broker.awaitExit()).as(broker.errors()).isEqualTo(BrokerProcess.BROKER_FAILED);
-            assertThat(broker.errors()).contains("could not keep everything");
+            assertThat(broker.errors()).contains("could not persist everything");
         }
     }
 

@@ -80,11 +80,11 @@ class ClusterAdministrationTest {
                     .asString()
                     .startsWith("The cluster has no leader"));
             assertThatThrownBy(() -> follower.call("destination resume", orders))
-                    .hasMessageContaining("needs the leader");
+                    .hasMessageContaining("needs the cluster leader");
             assertThatThrownBy(() -> follower.call("job cancel", Map.of("id", 1)))
-                    .hasMessageContaining("needs the leader");
+                    .hasMessageContaining("needs the cluster leader");
             assertThatThrownBy(() -> follower.call("audit", Map.of("leader", true)))
-                    .hasMessageContaining("needs the leader");
+                    .hasMessageContaining("needs the cluster leader");
 
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(healthWithLeader).contains("\"lag\"", "\"leader\":\"ok\"");

@@ -76,7 +76,7 @@ class StartingBrokerTest {
             assertThatThrownBy(
                             () -> Broker.start(settings.with(settings.network().withPort(first.port()))))
                     .isInstanceOf(BrokerStartException.class)
-                    .hasMessageContaining("another program listens on 127.0.0.1:" + first.port());
+                    .hasMessageContaining("another program is already listening on 127.0.0.1:" + first.port());
             assertThat(other).doesNotExist();
         }
     }

@@ -70,7 +70,7 @@ public final class DataDirectory implements AutoCloseable {
             this.storeId = StoreIdFile.readOrCreate(disk, randomness, isUsed());
             this.stoppedInOrder = disk.exists(STOPPED) && versionIn(disk, STOPPED) == formatVersion;
             if (disk.exists(STOPPED) && !stoppedInOrder) {
-                LOG.warn("LMQ119 A marker is damaged and is ignored [file={} offset=0]", disk.describe(STOPPED));
+                LOG.warn("LMQ119 A marker is corrupt and is ignored [file={} offset=0]", disk.describe(STOPPED));
             }
             disk.delete(STOPPED);
             disk.syncDirectory("");
@@ -167,7 +167,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (isUsed()) { // otherwise it was torn at the very first start
             LOG.error(
-                    "LMQ120 A file is damaged and is written again, since every log segment names its version too"
+                    "LMQ120 A file is corrupt and is rewritten, since every log segment names its version too"
                             + " [file={} offset=0]",
                     disk.describe(FORMAT));
         }

@@ -244,8 +244,8 @@ public final class NioDisk implements Disk {
             if (readOnly) return channel;
             if (!LockText.isWhole(readText(channel))) {
                 LOG.warn(
-                        "LMQ122 A lock file is not what was written: a sign of a failing disk, or of a power loss; nothing depends"
-                                + " on it [file={} offset=0]",
+                        "LMQ122 A lock file is corrupt: a sign of a failing disk, or of a power loss; nothing"
+                                + " depends on it [file={} offset=0]",
                         file);
             }
             writeHolder(channel);

@@ -70,7 +70,7 @@ final class NioFailures {
         if (origin instanceof AccessDeniedException) return "permission denied: " + origin.getMessage();
         if (origin instanceof NoSuchFileException) return "no such file or directory: " + origin.getMessage();
         if (origin instanceof FileAlreadyExistsException)
-            return "a file stands where a directory should be: " + origin.getMessage();
+            return "a file exists where a directory should be: " + origin.getMessage();
         if (origin instanceof FileSystemException known && known.getReason() != null) return known.getReason();
         return origin.getMessage() == null ? origin.getClass().getSimpleName() : origin.getMessage();
     }

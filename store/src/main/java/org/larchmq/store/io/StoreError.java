@@ -3,48 +3,48 @@ package org.larchmq.store.io;
 /** Lists what can go wrong in the store, with causes and remedies. The names are stable: callers map them to codes. */
 public enum StoreError {
     DISK_FULL(
-            "the file system of the data directory has no room left",
-            "free space or let consumers drain old segments; sends resume by themselves; a broker that has stopped is to be"
-                    + " started again, which a full disk does not prevent"),
+            "the file system of the data directory has no space left",
+            "free space or let consumers drain old segments; sends resume automatically; if the broker"
+                    + " has stopped, restart it, which works on a full disk"),
     IO_ERROR(
             "the operating system reported an input/output error",
             "check the disk and its cabling and the mount, then restart"),
     NO_PERMISSION(
-            "the operating system does not let this process use a file or directory",
+            "permission denied on a file or directory",
             "make the data directory and everything in it belong to the user that runs the broker (chown -R USER DIR), check"
                     + " that the file system is not mounted read-only, then restart"),
     TOO_MANY_OPEN_FILES(
-            "this process, or the machine, may open no more files",
+            "too many open files in this process or on this machine",
             "raise the limit (ulimit -n, or LimitNOFILE in the systemd unit), or lower network.maxConnections, then restart"),
     BAD_PATH(
-            "the data directory cannot be where the settings say",
-            "give the broker a directory that exists or can be made, and a path that its locale can write (LC_ALL=C.UTF-8)"),
+            "the path of the data directory is not usable",
+            "give the broker a directory that exists or can be created, and a path that its locale can"
+                    + " encode (LC_ALL=C.UTF-8)"),
     FLUSH_FAILED(
-            "the operating system could not flush written data to the disk, so what it holds is unknown",
-            "check the disk, then restart: recovery takes what the disk really holds; the flush is never retried"),
+            "fsync failed, so the state of the data on disk is unknown",
+            "check the disk, then restart: recovery reads what is actually on disk; the flush is never retried"),
     DAMAGED_LOG(
-            "the commit log holds bytes that are not what was written, with confirmed entries at stake",
+            "the commit log is corrupt, and confirmed entries may be affected",
             "restore a backup, or accept the loss with: larchmq repair --data DIR"),
     DAMAGED_ENTRY(
-            "an entry of the commit log is not what was written",
-            "in a cluster, keep the other brokers running, since they mend it; on a broker that stands alone, restore a"
-                    + " backup, or accept the loss with: larchmq repair --data DIR"),
+            "an entry of the commit log is corrupt",
+            "in a cluster, keep the other brokers running, since they repair it; on a standalone broker,"
+                    + " restore a backup, or accept the loss with: larchmq repair --data DIR"),
     DAMAGED_REPLICA(
-            "this broker of a cluster has lost something that it cannot get from the others",
+            "this cluster member has lost state that it cannot recover from the other replicas",
             "keep this data directory, start the broker on an empty one with --seed, then run: larchmq cluster replace"
                     + " ADDRESS"),
     DAMAGED_QUEUE_FILE(
-            "a consume queue page is not what was written",
+            "a consume queue page is corrupt",
             "restart the broker: consume queues are derived and are rebuilt from the commit log"),
     DAMAGED_CATALOG(
-            "the catalog is not what was written",
-            "restart the broker: the catalog is derived and is rebuilt from the commit log"),
+            "the catalog is corrupt", "restart the broker: the catalog is derived and is rebuilt from the commit log"),
     ALREADY_LOCKED(
             "another broker uses this data directory",
             "stop the other broker, or give this one a data directory of its own"),
     UNSUPPORTED_FORMAT(
             "the data directory was written in a format that this version does not read",
-            "start the version that wrote it, or export and import its messages"),
+            "start the release that wrote it, or a newer one"),
     NEEDS_UPGRADE(
             "the data directory must be converted before this release can open it", "run: larchmq upgrade --data DIR"),
     ENTRY_TOO_LARGE(

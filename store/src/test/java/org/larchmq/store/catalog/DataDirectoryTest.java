@@ -170,7 +170,7 @@ class DataDirectoryTest {
             assertThatThrownBy(() -> new DataDirectory(disk))
                     .hasMessageContaining("UNSUPPORTED_FORMAT")
                     .hasMessageContaining("version 5, this release reads 6")
-                    .hasMessageContaining("start the version that wrote it");
+                    .hasMessageContaining("start the release that wrote it");
         }
         assertThat(bytesOf(disk)).isEqualTo(format.array());
     }

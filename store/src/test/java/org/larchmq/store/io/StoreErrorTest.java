@@ -26,8 +26,9 @@ class StoreErrorTest {
     void aMessageHasWhatHappenedWhereAndWhatToDo() {
         StoreException one = new StoreException(StoreError.DAMAGED_ENTRY, "/data/x.log", 128, "seen", null);
         assertThat(one)
-                .hasMessage("DAMAGED_ENTRY: an entry of the commit log is not what was written: seen"
-                        + " [file=/data/x.log offset=128]. Remedy: " + StoreError.DAMAGED_ENTRY.remedy());
+                .hasMessage(
+                        "DAMAGED_ENTRY: an entry of the commit log is corrupt: seen [file=/data/x.log offset=128]. Remedy: "
+                                + StoreError.DAMAGED_ENTRY.remedy());
         StoreException noPlace = new StoreException(StoreError.IO_ERROR, "/data", StoreException.NO_OFFSET, "", null);
         assertThat(noPlace.getMessage()).contains("error [file=/data]").doesNotContain("offset");
         assertThat(noPlace.offset()).isEqualTo(StoreException.NO_OFFSET);
