@@ -195,7 +195,11 @@ public final class Member implements Exchange, Life.Listener {
     // ---- now and then
 
     private void look() {
-        contacts.look(life == null ? List.of() : roster.addresses(life.quorum().voters()), health);
+        contacts.look(
+                life == null
+                        ? List.of()
+                        : roster.addresses(life.quorum().voters().without(self.replica())),
+                health);
         if (membership == null) joining.sayIfLate();
         if (life == null || life.isOver()) return;
         Standing.members(self, links).forEach(roster::met); // the log may name older addresses

@@ -54,7 +54,8 @@ class RecoveredDirectoryTest {
     /** Why a broker does not start; empty when it does. */
     private static String refusal(SimulatedDisk disk) {
         try {
-            new Joining(null).begin(directory(disk), null, SimulatedBroker.SETTINGS, null);
+            new Joining(new ClusterSettings("shop", false, List.of(), 0, 3, 1))
+                    .begin(directory(disk), null, SimulatedBroker.SETTINGS, null);
             return "";
         } catch (CannotJoin e) {
             return e.getMessage();

@@ -90,6 +90,13 @@ class SecondClusterTest {
         assertThatThrownBy(wiped::removal).hasMessageContaining("a second cluster named 'shop'");
         TestMembers.leaderOf(List.of(b, c));
         assertThat(log.count("LMQ525")).isEqualTo(1);
+
+        // its messages can be rescued on another port, while its old address belongs to the cluster again
+        wiped.close();
+        members.start(Options.joining(b).on(Options.first().disk(), a.port()), Extras.NONE);
+        TestMember rescued = members.start(wiped.options.on(wiped.options.disk(), 0), Extras.NONE);
+        TestMembers.leaderOf(List.of(rescued)).awaitLooks();
+        assertThat(log.count("LMQ525")).isEqualTo(1);
     }
 
     @Test
