@@ -1,6 +1,7 @@
 package org.larchmq.spring;
 
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -113,7 +114,15 @@ final class ConnectionFactoryConfiguration {
         TransparentCache(ConnectionFactory target) {
             super(target);
             setSessionCacheSize(CACHED_SESSIONS);
+            setExceptionListener(super::onException); // resets the connection when it has failed for good
         }
+
+        /**
+         * Boot registers this bean as the ExceptionListener of every container. A listener's failure, such as a rollback after
+         * failover, must not close the healthy connection that other threads are sending on.
+         */
+        @Override
+        public void onException(JMSException failure) {}
 
         @Override
         public Object getWrappedObject() {

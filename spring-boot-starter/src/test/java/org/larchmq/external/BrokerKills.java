@@ -42,6 +42,7 @@ public final class BrokerKills {
 
     public static void main(String[] arguments) throws Exception {
         Awaitility.setDefaultTimeout(Duration.ofSeconds(90));
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(400));
         int kills = Integer.parseInt(arguments[2]);
         String pool = "--larchmq.pool.enabled=" + arguments[3].equals("pool");
         try (BrokerProcess broker = new BrokerProcess(arguments[0], Path.of(arguments[1]))) {

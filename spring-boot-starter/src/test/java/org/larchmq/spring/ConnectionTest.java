@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,6 +34,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 
 @Timeout(120)
@@ -166,6 +168,23 @@ class ConnectionTest {
                         assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
                     })
                     .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.DOWN));
+        }
+    }
+
+    @Test
+    void cachedConnectionIsResetOnlyByItsOwnFailure() {
+        try (EmbeddedLarchMQ broker = EmbeddedLarchMQ.inMemory()) {
+            runner.withPropertyValues("larchmq.broker-url=" + broker.uri(), "larchmq.failover=false")
+                    .run(context -> {
+                        CachingConnectionFactory cache = context.getBean(CachingConnectionFactory.class);
+                        context.getBean(JmsTemplate.class).send("q", session -> {
+                            cache.onException(new TransactionRolledBackException("reported by a listener container"));
+                            return session.createTextMessage("order");
+                        });
+                        assertThat(Queues.of(context).bodies("q")).containsExactly("order");
+                        broker.close();
+                        await().atMost(Applications.WAIT).until(() -> !cache.isRunning());
+                    });
         }
     }
 
