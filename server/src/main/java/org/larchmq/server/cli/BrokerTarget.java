@@ -59,6 +59,7 @@ final class BrokerTarget {
                         "no broker is running on " + directory + ". Remedy: start one, or correct --data"));
         if (isLocked(directory)) return broker;
         if (broker.process().isPresent()) {
+            if (RunningBroker.isOriginal(directory)) return broker; // its lock file may have been deleted
             throw new CommandException(
                     ExitCodes.NOT_RUNNING,
                     "no broker is running on " + directory + "; process " + broker.pid()

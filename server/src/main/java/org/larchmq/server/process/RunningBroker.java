@@ -121,6 +121,15 @@ public record RunningBroker(
         PrivateFile.write(fileIn(dataDirectory), text);
     }
 
+    /** Whether the file was written in this very directory. Files of older releases do not say. */
+    public static boolean isOriginal(Path dataDirectory) throws IOException {
+        try {
+            return Files.readAllLines(fileIn(dataDirectory)).contains("directory=" + identityOf(dataDirectory));
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
     /** Device and inode where the system has them: the same through links, renames and bind mounts, but not for a copy. */
     private static String identityOf(Path directory) throws IOException {
         Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();

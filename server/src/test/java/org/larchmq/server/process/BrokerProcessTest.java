@@ -214,7 +214,7 @@ class BrokerProcessTest {
         }
         try (LarchProcess broker = LarchProcess.mainWithFullPipe(
                 directory, "1", "start", "--data", data.toString(), "--port", Integer.toString(port))) {
-            broker.awaitError("listens on");
+            broker.awaitError("is listening on");
             send(port, 10);
             broker.terminate();
             assertThat(broker.awaitExit()).isZero();

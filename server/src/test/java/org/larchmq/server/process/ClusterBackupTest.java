@@ -50,7 +50,7 @@ class ClusterBackupTest {
             Path address = unreadable.resolve(Directory.ADDRESS);
             Files.createDirectories(address.getParent());
             Files.copy(asked.data.resolve(Directory.ADDRESS), address);
-            Files.copy(RunningBroker.fileIn(asked.data), RunningBroker.fileIn(unreadable));
+            RunningBroker.read(asked.data).orElseThrow().write(unreadable);
             Path log = Files.createDirectory(unreadable.resolve(DataDirectory.COMMIT_LOG));
             try (Stream<Path> files = Files.list(asked.data.resolve(DataDirectory.COMMIT_LOG))) {
                 for (Path file : files.toList()) Files.createDirectory(log.resolve(file.getFileName()));
