@@ -51,7 +51,7 @@ record Network(EventLoopGroup loops, EventLoop shardLoop, ClientPorts clients, l
             } catch (InterruptedException e) {
                 isInterrupted = true;
             } catch (ExecutionException e) {
-                LOG.debug("The port was not taken", e);
+                LOG.debug("The port was not bound", e);
                 break;
             }
         }

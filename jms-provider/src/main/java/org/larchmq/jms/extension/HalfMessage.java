@@ -143,7 +143,8 @@ public final class HalfMessage {
 
     /** Its local transaction has thrown. */
     void threw(Exception thrown) {
-        String what = "The local transaction of " + this + " has thrown; the broker will ask how it has ended";
+        String what =
+                "The local transaction of " + this + " threw an exception; the broker will check back for its outcome";
         connection.applicationFailures().warn("LMQ622 " + what, thrown);
     }
 

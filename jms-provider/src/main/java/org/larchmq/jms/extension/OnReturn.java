@@ -31,8 +31,7 @@ public final class OnReturn {
      */
     public OnReturn retryAfter(Duration delay) {
         if (delay.isNegative() || delay.compareTo(LONGEST) > 0) {
-            throw Unchecked.of(JmsErrors.illegalArgument(
-                    "a message can wait from 0 to 30 days before its next attempt, not " + delay));
+            throw Unchecked.of(JmsErrors.illegalArgument("a redelivery delay must be from 0 to 30 days, not " + delay));
         }
         return say(new ReturnNotes.Note(delay.toMillis(), "", said().cause()));
     }
@@ -44,7 +43,8 @@ public final class OnReturn {
      */
     public OnReturn deadLetter(String reason) {
         if (reason.isBlank()) {
-            throw Unchecked.of(JmsErrors.illegalArgument("a message is given up for a reason; say it in a few words"));
+            throw Unchecked.of(
+                    JmsErrors.illegalArgument("dead-lettering a message requires a reason; give a short description"));
         }
         return say(new ReturnNotes.Note(said().retryAfterMillis(), reason, said().cause()));
     }

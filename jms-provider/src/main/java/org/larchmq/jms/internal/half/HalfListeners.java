@@ -129,7 +129,7 @@ public final class HalfListeners {
         try {
             halves.decide(group, half, answer, true);
         } catch (JMSException | RuntimeException e) {
-            LOG.debug("The broker did not take the answer, and will ask again", e);
+            LOG.debug("The broker did not accept the check-back answer, and will ask again", e);
         }
     }
 
@@ -142,7 +142,9 @@ public final class HalfListeners {
             return listener.check(new Question(this, half, preparedAtMillis, checks, messages(in)));
         } catch (Throwable e) { // anything that an application throws
             failures.warn(
-                    "LMQ623 The listener of group '" + group + "' does not know what became of a half message", e);
+                    "LMQ623 The listener of group '" + group
+                            + "' could not determine the outcome of a transactional message",
+                    e);
             return Knowledge.UNKNOWN;
         }
     }
