@@ -21,6 +21,7 @@
     <module>store</module>
     <module>checker</module>
     <module>broker-core</module>
+    <module>protocol-edge</module>
     <module>protocol-larch</module>
     <module>cluster</module>
     <module>broker</module>
@@ -69,6 +70,7 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-larch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-upgrade</artifactId><version>${project.version}</version></dependency>

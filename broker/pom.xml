@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-larch</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-store</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

@@ -16,13 +16,11 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-store</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-wire</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

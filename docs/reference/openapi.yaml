@@ -3111,6 +3111,7 @@ components:
       - transactions
       - staged
       - temporaries
+      - protocol
       properties:
         id:
           type: integer
@@ -3137,6 +3138,8 @@ components:
           format: int64
         temporaries:
           type: integer
+        protocol:
+          type: string
     ConnectionDetails:
       type: object
       additionalProperties: false

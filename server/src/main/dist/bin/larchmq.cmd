@@ -43,7 +43,7 @@ set "classes=%LARCHMQ_HOME%\lib\classes-%version%.jsa"
 set "archive="
 if exist "%classes%%kind%" set archive="-XX:SharedArchiveFile=%classes%%kind%"
 
-"%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%LARCHMQ_HOME%\lib\*" org.larchmq.server.Main %*
+"%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%LARCHMQ_HOME%\lib\*;%LARCHMQ_HOME%\client\compression\*" org.larchmq.server.Main %*
 exit /b %ERRORLEVEL%
 
 :noJava

@@ -3,6 +3,8 @@ package org.larchmq.broker;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,8 +33,11 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.cluster.member.Member;
 import org.larchmq.cluster.member.Workplace;
-import org.larchmq.protocol.larch.Endpoint;
-import org.larchmq.protocol.larch.Serving;
+import org.larchmq.protocol.connection.ProtocolPort;
+import org.larchmq.protocol.connection.ProtocolServer;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Serving;
+import org.larchmq.protocol.larch.LarchProtocol;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NettyEvents;
 import org.larchmq.protocol.net.ShardEventLoop;
@@ -97,6 +102,7 @@ public final class Broker implements AutoCloseable {
     private ClusterRules rules; // null for a broker that stands alone
     private ClientPorts clients;
     private Endpoint endpoint;
+    private List<ProtocolPort> protocolPorts = List.of();
 
     private Broker(BrokerSettings settings, Storage storage, ClusterSettings cluster) {
         this.settings = settings;
@@ -147,6 +153,23 @@ public final class Broker implements AutoCloseable {
         return start(new Broker(settings, new Storage.InMemory(capacityBytes), null), port -> {});
     }
 
+    /**
+     * Starts a broker that also listens for other protocols.
+     *
+     * @param cluster empty for a standalone broker
+     * @throws BrokerStartException when it cannot; nothing is left running then
+     */
+    public static Broker start(
+            BrokerSettings settings,
+            Optional<ClusterSettings> cluster,
+            List<ProtocolPort> protocolPorts,
+            StartListener starting)
+            throws BrokerStartException {
+        Broker broker = new Broker(settings, new Storage.OnDisk(settings.dataDirectory()), cluster.orElse(null));
+        broker.protocolPorts = List.copyOf(protocolPorts);
+        return start(broker, starting);
+    }
+
     private static Broker start(Broker broker, StartListener starting) throws BrokerStartException {
         try {
             broker.open(starting);
@@ -183,7 +206,7 @@ public final class Broker implements AutoCloseable {
         flushThread = thread("larchmq-flush");
         checkpointThread = thread("larchmq-checkpoint");
         spaceThread = thread("larchmq-space");
-        opening = flushThread.submit(() -> Network.open(settings)); // there is nothing to flush yet
+        opening = flushThread.submit(() -> Network.open(settings, protocolPorts)); // there is nothing to flush yet
         brokerId = UUID.randomUUID().toString(); // the first of a JVM takes long, so the network starts beside it
         boolean isOnDisk = storage instanceof Storage.OnDisk;
         if (isOnDisk) awaitNetwork(); // a port in use is found before anything is made or recovered in a directory
@@ -233,12 +256,16 @@ public final class Broker implements AutoCloseable {
         UUID storeId = new UUID(directory.storeId().high(), directory.storeId().low());
         endpoint = newEndpoint();
         endpoint.serve(new Serving.Here(runtime.shard().door(), storeId, ClusterView.ALONE));
+        if (!protocolPorts.isEmpty()) new ProtocolServer(endpoint, null, clients.protocolListeners()).start();
         startScrub(runtime);
     }
 
     private Endpoint newEndpoint() {
         Endpoint.About about = new Endpoint.About(brokerId, VERSION);
-        return new Endpoint(settings, clients.listeners(), shardLoop, about, network.memoryBytes(), this::endShard);
+        Endpoint shared = new Endpoint(settings, shardLoop, about, network.memoryBytes(), this::endShard);
+        LarchProtocol larch = new LarchProtocol(shared);
+        clients.listeners().forEach(larch::accept);
+        return shared;
     }
 
     private void join(Disk disk) throws Exception {
@@ -259,7 +286,11 @@ public final class Broker implements AutoCloseable {
         rules = new ClusterRules(loop, () -> runtime);
         rules.takeOver(settings.authenticator().access());
         new LoopTasks(shardLoop, this::ended).executeEvery(rules::look, ClusterRules.LOOK_MILLIS);
+        var protocols =
+                new ProtocolServer(endpoint, new TunnelTransport(member, front::leader), clients.protocolListeners());
+        member.tunnels().serve(protocols::acceptRelayed);
         member.begin().get();
+        protocols.start();
         if (!directory.hasCurrentFormat()) loop.execute(this::upgradeFormatWithCluster);
     }
 
@@ -346,6 +377,15 @@ public final class Broker implements AutoCloseable {
     /** The port that clients with TLS connect to; -1 when there is none. */
     public int tlsPort() {
         return clients.tlsPort();
+    }
+
+    /** The bound port for a setting such as {@code amqp.port}; -1 if it is not open. */
+    public int protocolPort(String setting) {
+        for (var bound : clients.protocolListeners().entrySet()) {
+            if (bound.getKey().setting().equals(setting))
+                return bound.getValue().port();
+        }
+        return -1;
     }
 
     /** Where the tasks of the shard run. */

@@ -7,7 +7,7 @@ import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
-import org.larchmq.protocol.larch.Endpoint;
+import org.larchmq.protocol.edge.Endpoint;
 
 /**
  * What a broker is doing, at one moment.

@@ -1,11 +1,15 @@
 package org.larchmq.broker;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.net.Listener;
 import org.larchmq.protocol.net.TlsEnd;
 import org.larchmq.tls.RenewalCheck;
@@ -24,6 +28,8 @@ final class ClientPorts implements AutoCloseable {
     private final TlsEnd tlsEnd; // null without TLS
     private final Listener plain;
     private final Listener tls; // null without TLS
+
+    private final Map<ProtocolPort, Listener> protocolListeners = new LinkedHashMap<>();
 
     private ClientPorts(String plainHost, Listener plain, TlsEnd tlsEnd, Listener tls) {
         this.plainHost = plainHost;
@@ -47,14 +53,15 @@ final class ClientPorts implements AutoCloseable {
                             : "clients must authenticate, but the network can read and change their traffic,"
                                     + " and cluster ports without TLS trust every peer");
         }
-        Listener plain = listen(address, "network.port", loops, null);
+        Listener plain = listen(address, "network.port", loops, null, List.of());
         if (!settings.tls().isOn()) return new ClientPorts(plainHost, plain, null, null);
         TlsEnd end = null;
         boolean opened = false;
         try {
             end = TlsEnd.open(settings.tls());
             String host = settings.network().host();
-            Listener tls = listen(new InetSocketAddress(host, settings.tls().port()), "network.tlsPort", loops, end);
+            Listener tls = listen(
+                    new InetSocketAddress(host, settings.tls().port()), "network.tlsPort", loops, end, List.of());
             LOG.info("Clients connect with TLS to {}", text(host, tls.port()));
             opened = true;
             return new ClientPorts(plainHost, plain, end, tls);
@@ -88,10 +95,11 @@ final class ClientPorts implements AutoCloseable {
                 null);
     }
 
-    private static Listener listen(InetSocketAddress address, String setting, EventLoopGroup loops, TlsEnd end)
+    private static Listener listen(
+            InetSocketAddress address, String setting, EventLoopGroup loops, TlsEnd end, List<String> alpn)
             throws BrokerStartException {
         try {
-            return Listener.bind(address, loops, end);
+            return Listener.bind(address, loops, end, alpn);
         } catch (IOException e) {
             String where = text(address.getHostString(), address.getPort());
             boolean inUse = String.valueOf(e.getMessage()).contains("in use");
@@ -103,6 +111,35 @@ final class ClientPorts implements AutoCloseable {
                                     + ". Remedy: choose another address or port with network.host and " + setting,
                     e);
         }
+    }
+
+    /** Binds the ports of other protocols, whose connections run on the shard's loop. A failure closes all ports. */
+    void openProtocolPorts(BrokerSettings settings, List<ProtocolPort> ports, EventLoop shardLoop)
+            throws BrokerStartException {
+        try {
+            for (ProtocolPort port : ports) {
+                if (port.isTls() && tlsEnd == null)
+                    throw new BrokerStartException(
+                            port.setting() + " needs tls.certificate, and that is not set", null);
+                String host = port.isTls() ? settings.network().host() : plainHost;
+                var address = new InetSocketAddress(host, port.port());
+                Listener listener = listen(
+                        address,
+                        port.setting(),
+                        shardLoop,
+                        port.isTls() ? tlsEnd : null,
+                        port.protocol().alpn());
+                protocolListeners.put(port, listener);
+                LOG.info("{} is open on {}", port.setting(), text(host, listener.port()));
+            }
+        } catch (BrokerStartException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    Map<ProtocolPort, Listener> protocolListeners() {
+        return protocolListeners;
     }
 
     void checkRenewalsWith(RenewalCheck check) {
@@ -127,6 +164,7 @@ final class ClientPorts implements AutoCloseable {
     @Override
     public void close() {
         for (Listener listener : listeners()) listener.close();
+        protocolListeners.values().forEach(Listener::close);
         if (tlsEnd != null) tlsEnd.close();
     }
 

@@ -12,8 +12,8 @@ import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.member.Front;
 import org.larchmq.cluster.member.Standing;
-import org.larchmq.protocol.larch.Endpoint;
-import org.larchmq.protocol.larch.Serving;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.wire.BrokerAddress;
 import org.larchmq.wire.ClusterView;
 
@@ -27,6 +27,7 @@ final class ClusterFront implements Front {
     private final Consumer<ShardRuntime> serving;
     private final Consumer<String> removed;
     private final Consumer<Throwable> ended;
+    private Card leader;
 
     /** @param serving told which shard serves clients here; null for none. @param removed told why this broker is to stop */
     ClusterFront(
@@ -63,6 +64,7 @@ final class ClusterFront implements Front {
 
     @Override
     public void follow(Standing standing) {
+        leader = standing.leader();
         serving.accept(null);
         endpoint.serve(
                 standing.leader() == null
@@ -71,6 +73,11 @@ final class ClusterFront implements Front {
                                 standing.epoch(),
                                 address(standing.leader().clientAddress()),
                                 address(standing.leader().tlsAddress())));
+    }
+
+    /** The leader that clients were last sent to; null for none. */
+    Card leader() {
+        return leader;
     }
 
     private static BrokerAddress address(String text) {

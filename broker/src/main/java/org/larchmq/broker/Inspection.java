@@ -15,7 +15,7 @@ import org.larchmq.cluster.status.ClusterReply;
 import org.larchmq.cluster.status.ClusterRequest;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.protocol.larch.Endpoint;
+import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
 
@@ -35,7 +35,8 @@ public final class Inspection {
             long refusedLogins,
             Map<ErrorCode, Long> refusals,
             long scrubbedBytes,
-            long damagedPlaces) {}
+            long damagedPlaces,
+            Map<String, Integer> connectionsByProtocol) {}
 
     /**
      * @param serving gives null while another broker serves the clients
@@ -69,7 +70,8 @@ public final class Inspection {
                 audit.logins(AuditEvent.Result.REFUSED),
                 endpoint.tallies().refusals(),
                 runtime == null ? 0 : runtime.scrub().readBytes(),
-                runtime == null ? 0 : runtime.scrub().damagedPlaces());
+                runtime == null ? 0 : runtime.scrub().damagedPlaces(),
+                endpoint.connectionsByProtocol());
     }
 
     /** Calls the leader of this broker's cluster; see {@link org.larchmq.cluster.link.Relay#call}. */

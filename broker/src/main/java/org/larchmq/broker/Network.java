@@ -3,10 +3,12 @@ package org.larchmq.broker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,14 +22,16 @@ record Network(EventLoopGroup loops, EventLoop shardLoop, ClientPorts clients, l
     private static final Logger LOG = LoggerFactory.getLogger(Network.class);
 
     /** Takes the port. When it throws, nothing is left running. */
-    static Network open(BrokerSettings settings) throws BrokerStartException {
+    static Network open(BrokerSettings settings, List<ProtocolPort> protocolPorts) throws BrokerStartException {
         long memoryBytes = DirectMemory.shareOfClients(
                 Broker.directMemoryBytes(), settings.store().tailMemoryBytes());
         EventLoopGroup loops = EventLoops.create(settings.network());
         ClientPorts clients = null;
         try {
             EventLoop shardLoop = loops.next();
-            clients = ClientPorts.open(settings, loops);
+            ClientPorts opened = ClientPorts.open(settings, loops);
+            opened.openProtocolPorts(settings, protocolPorts, shardLoop);
+            clients = opened;
             return new Network(loops, shardLoop, clients, memoryBytes);
         } finally {
             if (clients == null) close(loops);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.protocol.larch.Serving;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.wire.BrokerAddress;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;

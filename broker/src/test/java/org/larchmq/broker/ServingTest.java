@@ -12,7 +12,7 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
-import org.larchmq.protocol.larch.Serving;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.wire.BrokerAddress;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;

@@ -50,6 +50,7 @@ class ArchitectureTest {
                         "org.larchmq.message",
                         "org.larchmq.tls",
                         "org.larchmq.scram",
+                        "org.larchmq.compression",
                         "org.larchmq.jms..")
                 .check(CLASSES);
     }
@@ -57,10 +58,6 @@ class ArchitectureTest {
     @Test
     void onlyTheCodecsNameTheLibrariesThatMayBeMissing() {
         noClasses()
-                .that()
-                .resideOutsideOfPackage(INTERNAL + "compression")
-                .or()
-                .haveSimpleNameNotEndingWith("Codec")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("net.jpountz..", "com.github.luben..")

@@ -35,6 +35,7 @@ class ArchitectureTest {
                         "org.larchmq.store.io",
                         "org.larchmq.tls",
                         "org.larchmq.scram",
+                        "org.larchmq.compression",
                         "org.larchmq.broker.access",
                         "javax.net.ssl",
                         "io.netty..",

@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
  * |     56 |     4 | bodyBytes      | size of the body                                                       |
  * |     60 |     … | headers        | presence 1: 1 correlation id, 2 correlation id is bytes, 4 reply-to, 8 type; |
  * |        |       |                | then those present: string or bytes, kind 1 and name, string           |
+ * |        |       |                | presence 16 and 32: see {@link OptionalHeaders}                        |
  * |      … |     … | properties     | count 2, then per property: name, {@link Values} value                 |
  * |      … |     … | body           | text UTF-8; bytes; map: count 4, then name and value each;             |
  * |        |       |                | stream: count 4, then values; object: serialized bytes;                |
@@ -72,6 +73,8 @@ public final class MessageLayout {
     public static final int CORRELATION_ID_IS_BYTES = 2;
     public static final int HAS_REPLY_TO = 4;
     public static final int HAS_TYPE = 8;
+    /** See {@link OptionalHeaders}. */
+    public static final int HAS_OPAQUE = 16, HAS_FOREIGN_ID = 32;
 
     public static final int BODY_NONE = 0;
     public static final int BODY_TEXT = 1;

@@ -73,6 +73,11 @@ public final class MessageParts {
             in.skip(in.getUnsignedShort());
         }
         if ((presence & MessageLayout.HAS_TYPE) != 0) in.skip(in.getSize());
+        if ((presence & MessageLayout.HAS_OPAQUE) != 0) {
+            in.skip(1);
+            in.skip(in.getSize());
+        }
+        if ((presence & MessageLayout.HAS_FOREIGN_ID) != 0) in.skip(in.getSize());
     }
 
     private static void skipProperties(ByteReader in) {

@@ -68,4 +68,15 @@ final class Errand implements SessionOutput {
 
     @Override
     public void flush() {}
+
+    // There is no connection to close or to pause.
+
+    @Override
+    public void close(ErrorCode code, String why) {}
+
+    @Override
+    public void hold() {}
+
+    @Override
+    public void goOn() {}
 }

@@ -88,7 +88,8 @@ public final class SessionConsumers {
                     ? destinations.resolvePattern(request.source().name())
                     : consumable(Permission.CONSUME, request.source());
             ConsumerRequest.Terms terms = request.terms();
-            Subscription named = destination.isTopic() ? checkMayEnd(terms.durable(), terms.name()) : null;
+            Subscription named =
+                    destination.isTopic() ? checkMayEnd(terms.durable(), terms.name(), terms.global()) : null;
             consumers.put(id, attached(request, selector, subscription(request, destination, named)));
             boolean hasReplaced = named != null && named.isDurable() && named.isGone();
             if (hasReplaced) destinations.guard().auditDeletion(named);
@@ -157,8 +158,8 @@ public final class SessionConsumers {
     }
 
     /** Using the name of a subscription for another topic deletes it, just as unsubscribing does. Returns it; null for none. */
-    private Subscription checkMayEnd(boolean durable, String name) {
-        Subscription existing = room.shard.state().findSubscription(durable, client.clientId(), name);
+    private Subscription checkMayEnd(boolean durable, String name, boolean isGlobal) {
+        Subscription existing = room.shard.state().findSubscription(durable, client.subscriptionOwner(isGlobal), name);
         if (existing != null) destinations.require(Permission.CONSUME, existing.destination());
         return existing;
     }
@@ -171,7 +172,7 @@ public final class SessionConsumers {
                 .state()
                 .findSubscription(
                         request.terms().durable(),
-                        client.clientId(),
+                        client.subscriptionOwner(request.terms().global()),
                         request.terms().name());
         boolean isResumed = existing != null && existing.destination().name().equals(source.name());
         return isResumed ? existing.destination().isPattern() : source.allowsWildcards();
@@ -210,6 +211,7 @@ public final class SessionConsumers {
                 room.limits.maxUnsettledPerConsumer());
         consumer.belongsTo(client);
         if (request.wantsDetails()) consumer.askForDetails();
+        if (!request.isRecallable()) consumer.exemptFromRecall();
         consumer.addCredit(request.credit().messages(), request.credit().bytes());
         room.dispatcher.feed(subscription).attach(consumer);
         return consumer;
@@ -406,10 +408,30 @@ public final class SessionConsumers {
         return consumers.remove(consumer.id(), consumer);
     }
 
-    public void unsubscribe(int requestId, String name) {
+    public void findSubscription(int requestId, String name, boolean isGlobal) {
         try {
-            Subscription named = checkMayEnd(true, name);
-            room.topology.subscriptions().unsubscribe(client.clientId(), name); // refuses an unknown one
+            Subscription found = checkMayEnd(true, name, isGlobal);
+            if (found == null) {
+                throw new ProtocolException(
+                        ErrorCode.SUBSCRIPTION_UNKNOWN, "there is no durable subscription '" + name + "'");
+            }
+            Destination topic = found.destination();
+            var source = new ConsumerRequest.Source(
+                    DestinationKind.TOPIC, topic.name(), found.terms().selector(), topic.isPattern());
+            var terms = new ConsumerRequest.Terms(
+                    name, true, found.terms().shared(), found.terms().noLocal(), isGlobal);
+            output.answered(requestId, new Answer.SubscriptionFound(source, terms));
+        } catch (ProtocolException e) {
+            refuse(requestId, e.code(), e.getMessage());
+        }
+    }
+
+    public void unsubscribe(int requestId, String name, boolean isGlobal) {
+        try {
+            Subscription named = checkMayEnd(true, name, isGlobal);
+            room.topology
+                    .subscriptions()
+                    .unsubscribe(client.subscriptionOwner(isGlobal), name); // refuses an unknown one
             destinations.guard().auditDeletion(named);
             cycle.doneWhenCommitted(output, requestId);
             cycle.schedule();

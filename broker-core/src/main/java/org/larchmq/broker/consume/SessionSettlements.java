@@ -59,6 +59,10 @@ public final class SessionSettlements {
             int given = 0;
             int end = deliveries.rangesEnd(group);
             for (int range = deliveries.firstRange(group); range < end; range++) {
+                if (how == GivenBack.MAYBE_SEEN) {
+                    room.redeliveries.giveBackFlagged(consumer, deliveries.from(range), deliveries.count(range));
+                    continue;
+                }
                 if (withFollowers) followers.addKeysOf(deliveries.from(range), deliveries.count(range));
                 given += room.redeliveries.giveBack(consumer, deliveries.from(range), deliveries.count(range), seen);
             }

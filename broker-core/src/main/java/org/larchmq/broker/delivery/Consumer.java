@@ -39,6 +39,7 @@ public final class Consumer implements Taker {
     private boolean helped;
     private boolean mayHoldUnseen;
     private boolean recalled;
+    private boolean isRecallable = true;
     private long leftAloneUntilMillis = Long.MIN_VALUE;
     private long lastHanded;
     private final List<Runnable> afterRecall = new ArrayList<>(0);
@@ -202,6 +203,11 @@ public final class Consumer implements Taker {
         link.recall(id);
     }
 
+    /** Its client cannot return prefetched messages. */
+    public void exemptFromRecall() {
+        isRecallable = false;
+    }
+
     void recallAnswered() {
         recalled = false;
     }
@@ -272,7 +278,7 @@ public final class Consumer implements Taker {
         helped |= waiting || wantsRecall;
         waiting = false;
         wantsRecall = false;
-        mayHoldUnseen = true;
+        mayHoldUnseen = isRecallable;
     }
 
     /** Whether it was given something since a recall found nothing unseen, and is not left alone. */

@@ -136,6 +136,15 @@ public final class Redeliveries {
         }
     }
 
+    /** Requeues messages that an application may have seen: they are flagged as redelivered, and no attempt counts. */
+    public void giveBackFlagged(Consumer consumer, long fromSequence, int count) {
+        HeldMessages held = consumer.held();
+        long to = Math.min(fromSequence + count, held.nextSequence());
+        if (!consumer.feed().subscription().isGone())
+            flagAll(consumer, Math.max(fromSequence, held.firstSequence()), to);
+        giveBack(consumer, fromSequence, count, false);
+    }
+
     private void flagAll(Consumer consumer, long from, long to) {
         HeldMessages held = consumer.held();
         Subscription subscription = consumer.feed().subscription();

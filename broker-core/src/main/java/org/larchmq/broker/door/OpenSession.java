@@ -211,9 +211,15 @@ public final class OpenSession implements BrokerSession {
     }
 
     @Override
-    public void unsubscribe(int requestId, String subscription) {
+    public void findSubscription(int requestId, String subscription, boolean isGlobal) {
+        begin();
+        consumers.findSubscription(requestId, subscription, isGlobal);
+    }
+
+    @Override
+    public void unsubscribe(int requestId, String subscription, boolean isGlobal) {
         long before = begin();
-        consumers.unsubscribe(requestId, subscription);
+        consumers.unsubscribe(requestId, subscription, isGlobal);
         end(before);
     }
 
@@ -230,6 +236,12 @@ public final class OpenSession implements BrokerSession {
     public void restoreDestination(int requestId, DestinationKind kind, String name) {
         begin();
         destinations.restore(requestId, kind, name);
+    }
+
+    @Override
+    public void closeDestination(int destination) {
+        begin();
+        destinations.close(destination);
     }
 
     @Override

@@ -223,7 +223,8 @@ public final class Listings {
                 session.consumers().browsers(),
                 session.transactions().open().size(),
                 session.transactions().share().messages(),
-                session.destinations().temporaries());
+                session.destinations().temporaries(),
+                client.protocol());
     }
 
     private record Owned(Client client, Consumer consumer) {}

@@ -131,4 +131,15 @@ public final class SelectedMessages implements SessionOutput {
     private static AssertionError nobody() {
         return new AssertionError("who only looks asks for nothing that is answered so");
     }
+
+    // There is no connection to close or to pause.
+
+    @Override
+    public void close(ErrorCode code, String why) {}
+
+    @Override
+    public void hold() {}
+
+    @Override
+    public void goOn() {}
 }

@@ -8,6 +8,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Utf8;
 import org.larchmq.message.Values;
@@ -145,6 +146,11 @@ final class Evaluation {
 
     private void messageId(Value into) {
         into.kind = Value.NULL;
+        if (OptionalHeaders.find(message, at, MessageLayout.HAS_FOREIGN_ID, reader)) {
+            int length = reader.getSize();
+            into.setString(message, reader.position(), length);
+            return;
+        }
         if ((message.get(at + MessageLayout.FLAGS) & MessageLayout.FLAG_NO_MESSAGE_ID) != 0) return;
         ByteBuffer id = ascii(
                 MessageLayout.messageId(MessageLayout.producerId(message, at), MessageLayout.sequence(message, at)));

@@ -51,6 +51,9 @@ public sealed interface Answer {
      */
     record Report(String lines, boolean isLast) implements Answer {}
 
+    /** What a consumer must ask for to resume a durable subscription. */
+    record SubscriptionFound(ConsumerRequest.Source source, ConsumerRequest.Terms terms) implements Answer {}
+
     /** The branch is rolled back, so that what was asked of it cannot be. */
     record BranchRolledBack(String why, boolean isTimedOut) implements Answer {}
 

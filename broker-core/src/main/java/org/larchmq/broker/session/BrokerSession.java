@@ -80,6 +80,8 @@ public interface BrokerSession {
     enum GivenBack {
         /** The application has not seen it. */
         UNSEEN,
+        /** The application may have seen it: it is flagged as redelivered, and no attempt counts. */
+        MAYBE_SEEN,
         /** The application has seen it: this was an attempt to deliver. */
         SEEN,
         /**
@@ -126,7 +128,15 @@ public interface BrokerSession {
     void browse(int requestId, int browserId, int messages, int bytes);
 
     /** Deletes a durable subscription of the client. */
-    void unsubscribe(int requestId, String subscription);
+    default void unsubscribe(int requestId, String subscription) {
+        unsubscribe(requestId, subscription, false);
+    }
+
+    /** @param isGlobal see {@link ConsumerRequest.Terms} */
+    void unsubscribe(int requestId, String subscription, boolean isGlobal);
+
+    /** Looks up a durable subscription, and answers {@link Answer.SubscriptionFound}. */
+    void findSubscription(int requestId, String subscription, boolean isGlobal);
 
     // ---- destinations
 
@@ -135,6 +145,9 @@ public interface BrokerSession {
 
     /** Makes a temporary destination again that an earlier connection of the client had, under its name. */
     void restoreDestination(int requestId, DestinationKind kind, String name);
+
+    /** Closes the handle that {@link #openDestination} has made. */
+    void closeDestination(int destination);
 
     void deleteDestination(int requestId, int destination);
 

@@ -8,6 +8,8 @@ import org.larchmq.message.Trail;
  * the rooms above. Shard thread only.
  */
 public final class Client {
+    public static final String NATIVE_PROTOCOL = "larch";
+
     private static final int PRODUCT_CHARS = 100;
 
     private final long number;
@@ -17,6 +19,7 @@ public final class Client {
     private String clientId;
     private boolean ended;
     private String product = "";
+    private String protocol = NATIVE_PROTOCOL;
     private long sent;
 
     /**
@@ -48,6 +51,19 @@ public final class Client {
     /** Empty for none. */
     public String clientId() {
         return clientId;
+    }
+
+    /** The client id that qualifies a subscription's name. */
+    public String subscriptionOwner(boolean isGlobal) {
+        return isGlobal ? "" : clientId;
+    }
+
+    public String protocol() {
+        return protocol;
+    }
+
+    public void protocol(String name) {
+        protocol = name;
     }
 
     /** Gives the client an id. To be called once at most, after the id was taken in {@link ClientIds}. */

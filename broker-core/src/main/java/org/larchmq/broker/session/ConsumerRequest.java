@@ -14,14 +14,26 @@ import org.larchmq.message.ProtocolException;
  *                      consumer
  * @param credit        what the broker may deliver at once
  * @param wantsDetails  whether each message comes with its queueOffset and the time when it was stored
+ * @param isRecallable  whether the client answers {@link SessionOutput#recall}
  */
 public record ConsumerRequest(
-        int consumerId, Source source, Terms terms, Handling handling, Credit credit, boolean wantsDetails) {
+        int consumerId,
+        Source source,
+        Terms terms,
+        Handling handling,
+        Credit credit,
+        boolean wantsDetails,
+        boolean isRecallable) {
     public ConsumerRequest {
         Objects.requireNonNull(source, "source");
         Objects.requireNonNull(terms, "terms");
         Objects.requireNonNull(handling, "handling");
         Objects.requireNonNull(credit, "credit");
+    }
+
+    public ConsumerRequest(
+            int consumerId, Source source, Terms terms, Handling handling, Credit credit, boolean wantsDetails) {
+        this(consumerId, source, terms, handling, credit, wantsDetails, true);
     }
 
     /** Makes the request of a consumer that wants no details. */
@@ -62,12 +74,27 @@ public record ConsumerRequest(
      *
      * @param name        empty for one that is neither durable nor shared
      * @param resumeToken present for a non-durable subscriber that fails over; see {@link Answer.Subscribed}
+     * @param global      whether the name is shared with clients without a client id, even if this client has one
      */
-    public record Terms(String name, boolean durable, boolean shared, boolean noLocal, Optional<String> resumeToken) {
+    public record Terms(
+            String name,
+            boolean durable,
+            boolean shared,
+            boolean noLocal,
+            Optional<String> resumeToken,
+            boolean global) {
         public static final Terms PLAIN = new Terms("", false, false, false);
 
+        public Terms(String name, boolean durable, boolean shared, boolean noLocal, boolean global) {
+            this(name, durable, shared, noLocal, Optional.empty(), global);
+        }
+
+        public Terms(String name, boolean durable, boolean shared, boolean noLocal, Optional<String> resumeToken) {
+            this(name, durable, shared, noLocal, resumeToken, false);
+        }
+
         public Terms(String name, boolean durable, boolean shared, boolean noLocal) {
-            this(name, durable, shared, noLocal, Optional.empty());
+            this(name, durable, shared, noLocal, false);
         }
 
         public Terms {

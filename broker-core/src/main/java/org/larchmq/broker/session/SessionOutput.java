@@ -61,7 +61,7 @@ public interface SessionOutput {
     default void consumerEnded(int consumerId, ErrorCode code, String why) {}
 
     /** Tells the client why its connection ends, and closes it. */
-    default void close(ErrorCode code, String why) {}
+    void close(ErrorCode code, String why);
 
     /** Asks the client whether the local transaction of a half message is committed. It answers with a request, or not. */
     default void check(HalfCheck half) {}
@@ -70,10 +70,10 @@ public interface SessionOutput {
     default void sendWindow(int bytes) {}
 
     /** Nothing more that the client asks is to be done until each call was followed by one of {@link #goOn}. */
-    default void hold() {}
+    void hold();
 
     /** What {@link #hold} has stopped goes on. */
-    default void goOn() {}
+    void goOn();
 
     /** Sends what was collected. */
     void flush();

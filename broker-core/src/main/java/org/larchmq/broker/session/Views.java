@@ -82,7 +82,8 @@ public interface Views {
             int browsers,
             int transactions,
             long staged,
-            int temporaries) {}
+            int temporaries,
+            String protocol) {}
 
     /** A prepared XA branch, or a half message. */
     record TransactionView(

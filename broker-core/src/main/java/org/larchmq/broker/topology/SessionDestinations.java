@@ -192,6 +192,13 @@ public final class SessionDestinations {
         topology.holders().add(destination, handle);
     }
 
+    public void close(int number) {
+        Handle handle = opened.get(number);
+        if (handle == null) return;
+        topology.holders().remove(handle);
+        handle.letGo();
+    }
+
     private void refuse(int requestId, ErrorCode code, String why) {
         client.output().answered(requestId, new Answer.Refused(code, why));
     }

@@ -71,7 +71,8 @@ public final class TopicSubscriptions {
             return create(topic, own, token);
         }
         checkRequest(client, topic, asked);
-        var terms = new SubscriptionTerms(client.clientId(), asked.name(), asked.durable(), shared, noLocal, selector);
+        var terms = new SubscriptionTerms(
+                client.subscriptionOwner(asked.global()), asked.name(), asked.durable(), shared, noLocal, selector);
         Subscription existing = state.findSubscription(terms.durable(), terms.owner(), terms.name());
         if (terms.durable()) checkSelector(selector, existing);
         if (existing == null) {
@@ -105,7 +106,7 @@ public final class TopicSubscriptions {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "a temporary topic cannot have a durable subscription");
         }
-        if (!asked.shared() && client.clientId().isEmpty()) {
+        if (!asked.shared() && client.subscriptionOwner(asked.global()).isEmpty()) {
             throw new ProtocolException(
                     ErrorCode.ILLEGAL_STATE, "an unshared durable subscription needs a connection with a client id");
         }

@@ -71,4 +71,15 @@ public class RecordingLink implements SessionOutput {
 
     @Override
     public void flush() {}
+
+    // There is no connection to close or to pause.
+
+    @Override
+    public void close(ErrorCode code, String why) {}
+
+    @Override
+    public void hold() {}
+
+    @Override
+    public void goOn() {}
 }

@@ -14,6 +14,7 @@ package org.larchmq.cluster.link;
  * | 7 VITALS  | see {@link Vitals}                                                                                |
  * | 8 CALL    | number 8, bytes: see {@link Relay}                                                                |
  * | 9 RESULT  | the number of the call 8, bytes                                                                   |
+ * | 10 TUNNEL | see {@link Tunnels}; from feature level 2                                                         |
  * </pre>
  */
 enum FrameType {
@@ -26,7 +27,8 @@ enum FrameType {
     ANSWER,
     VITALS,
     CALL,
-    RESULT;
+    RESULT,
+    TUNNEL;
 
     private static final FrameType[] ALL = values();
 

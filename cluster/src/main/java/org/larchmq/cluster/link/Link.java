@@ -3,6 +3,7 @@ package org.larchmq.cluster.link;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -136,7 +137,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         context.flush();
     }
 
-    private static ByteBuf frame(FrameType type, ByteBuffer body) {
+    static ByteBuf frame(FrameType type, ByteBuffer body) {
         ByteBuffer head = ByteBuffer.allocate(FRAME_HEAD_BYTES);
         head.putInt(1 + body.remaining()).put((byte) type.ordinal()).flip();
         return Unpooled.wrappedBuffer(head, body);
@@ -189,12 +190,26 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
             close();
         } else if (type == FrameType.CALL || type == FrameType.RESULT) {
             links.relay().received(this, type, in);
+        } else if (type == FrameType.TUNNEL) {
+            becomeTunnel(in);
         } else if (type == FrameType.ASK) {
             if (!context.channel().isWritable()) throw new BadMessage("it asks and reads no answers", null);
             ByteWriter out = new ByteWriter(256);
             out.putString(links.exchange().answer(in.getString()));
             send(FrameType.ANSWER, out.toByteBuffer());
         }
+    }
+
+    /** Hands this connection over; it no longer counts as a link. */
+    private void becomeTunnel(ByteReader in) {
+        if (card != null || dialed != null) throw new BadMessage("a link cannot become a tunnel", null);
+        ChannelHandler client = links.tunnels().accept(context.channel(), in);
+        isOver = true;
+        strangerLimit.cancel(false);
+        links.closed(this);
+        context.writeAndFlush(frame(FrameType.TUNNEL, ByteBuffer.allocate(0)));
+        context.pipeline().remove("silence");
+        Tunnels.handOver(context, client);
     }
 
     private void meet(Card other) {

@@ -6,6 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.Outbox;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -52,6 +54,7 @@ public final class Links implements Outbox {
     private final EventLoop loop;
     private final Exchange exchange;
     private final Relay relay;
+    private final Tunnels tunnels;
     private final Consumer<Throwable> failures;
     private final List<Link> links = new ArrayList<>(); // the newest last
     private final List<Link> unflushed = new ArrayList<>();
@@ -77,10 +80,15 @@ public final class Links implements Outbox {
         this.exchange = exchange;
         this.failures = failures;
         this.relay = new Relay(this, loop);
+        this.tunnels = new Tunnels(this);
     }
 
     public Relay relay() {
         return relay;
+    }
+
+    public Tunnels tunnels() {
+        return tunnels;
     }
 
     Exchange exchange() {
@@ -148,6 +156,10 @@ public final class Links implements Outbox {
     }
 
     ChannelInitializer<Channel> pipeline(String dialed) {
+        return pipeline(dialed != null, cutter -> new Link(this, cutter, dialed));
+    }
+
+    ChannelInitializer<Channel> pipeline(boolean isDialing, Function<FrameCutter, ChannelHandler> last) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
@@ -155,8 +167,8 @@ public final class Links implements Outbox {
                 channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
                 channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(2048, 16 << 10, READ_BYTES));
                 FrameCutter cutter = new FrameCutter();
-                if (tls != null) channel.pipeline().addLast(Encryption.handler(tls, dialed != null, handshakes));
-                channel.pipeline().addLast(cutter).addLast(new Link(Links.this, cutter, dialed));
+                if (tls != null) channel.pipeline().addLast(Encryption.handler(tls, isDialing, handshakes));
+                channel.pipeline().addLast(cutter).addLast(last.apply(cutter));
             }
         };
     }
@@ -165,10 +177,15 @@ public final class Links implements Outbox {
     public void reach(String address) {
         if (closed || dialing.size() >= MOST_LINKS || dialing.contains(address) || isConnected(address)) return;
         dialing.add(address);
+        resolve(address, to -> connect(address, to));
+    }
+
+    /** Calls back on the loop, with an unresolved address if the name is unknown. */
+    void resolve(String address, Consumer<InetSocketAddress> then) {
         InetSocketAddress named = Addresses.parse(address);
         // a name server that does not answer must not hold up the shard
         CompletableFuture.supplyAsync(() -> new InetSocketAddress(named.getHostString(), named.getPort()), resolver)
-                .thenAcceptAsync(to -> connect(address, to), loop);
+                .thenAcceptAsync(then, loop);
     }
 
     private void connect(String address, InetSocketAddress to) {
@@ -176,15 +193,22 @@ public final class Links implements Outbox {
             dialing.remove(address);
             return;
         }
-        new Bootstrap()
+        dial(to, pipeline(address)).addListener(connected -> dialing.remove(address));
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    ChannelFuture dial(InetSocketAddress to, ChannelHandler handler) {
+        return new Bootstrap()
                 .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING_BYTES)
-                .handler(pipeline(address))
-                .connect(to)
-                .addListener(connected -> dialing.remove(address));
+                .handler(handler)
+                .connect(to);
     }
 
     private boolean isConnected(String address) {

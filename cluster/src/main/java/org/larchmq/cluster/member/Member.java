@@ -18,6 +18,7 @@ import org.larchmq.cluster.link.News;
 import org.larchmq.cluster.link.Refusal;
 import org.larchmq.cluster.link.Relay;
 import org.larchmq.cluster.link.Release;
+import org.larchmq.cluster.link.Tunnels;
 import org.larchmq.cluster.link.Vitals;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -278,6 +279,10 @@ public final class Member implements Exchange, Life.Listener {
     /** Rejects changed TLS files with which this broker could not reach its cluster. Blocks. */
     public void checkRenewal(Tls candidate) throws TlsException {
         contacts.checkRenewal(candidate);
+    }
+
+    public Tunnels tunnels() {
+        return links.tunnels();
     }
 
     public Relay relay() {

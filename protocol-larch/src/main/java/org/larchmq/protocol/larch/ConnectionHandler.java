@@ -12,10 +12,19 @@ import javax.net.ssl.SSLException;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.Client;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.ClientConnection;
+import org.larchmq.protocol.edge.ClientIdClaim;
+import org.larchmq.protocol.edge.ConnectionCost;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Origin;
+import org.larchmq.protocol.edge.Patience;
+import org.larchmq.protocol.edge.RequestFailures;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.protocol.net.LastHandler;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.TlsGate;
@@ -32,12 +41,13 @@ import org.slf4j.LoggerFactory;
  * cuts the frames, {@link Handshake} decides the login, and {@link ShardSide} handles the requests. On the channel's event
  * loop, unless a method says otherwise.
  */
-final class ConnectionHandler extends LastHandler {
+final class ConnectionHandler extends LastHandler implements ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     /** A connection that does not take the reason of its end is closed without. */
     private static final long FATAL_MILLIS = 2_000;
 
     private final Endpoint endpoint;
+    private final LarchProtocol protocol;
     private final ClientIdClaim clientId;
     private final ShardSide shardSide;
     private final ConnectionInput input;
@@ -54,11 +64,12 @@ final class ConnectionHandler extends LastHandler {
     private boolean counted;
     private boolean speaksHttp;
 
-    ConnectionHandler(Endpoint endpoint) {
-        this.endpoint = endpoint;
+    ConnectionHandler(LarchProtocol protocol) {
+        this.protocol = protocol;
+        this.endpoint = protocol.endpoint();
         this.clientId = new ClientIdClaim();
         Patience patience = new Patience();
-        this.shardSide = new ShardSide(endpoint, this, clientId, patience);
+        this.shardSide = new ShardSide(endpoint, protocol.requests(), this, clientId, patience);
         this.input = new ConnectionInput(endpoint, this, shardSide, patience);
     }
 
@@ -91,7 +102,8 @@ final class ConnectionHandler extends LastHandler {
         if (counted) cost.ended(shardSide.share().spentNanos(), endpoint.turns().nowNanos());
         shardSide.endSessionSoon(); // first: a stop ends the sessions of those connections only that it still knows
         clientId.end();
-        if (counted) endpoint.closed(this, connectionId);
+        if (counted) endpoint.closed(this);
+        protocol.releaseConnectionId(connectionId, this);
         if (isWaiting) endpoint.onShard(() -> endpoint.reception().left(this));
     }
 
@@ -195,17 +207,20 @@ final class ConnectionHandler extends LastHandler {
         return stage != Stage.CLOSED;
     }
 
-    boolean isLoggingIn() {
+    @Override
+    public boolean isLoggingIn() {
         return stage == Stage.LOGGING_IN;
     }
 
     /** Does something when the connection is closed, by whomever. */
-    void whenClosed(Runnable then) {
+    @Override
+    public void whenClosed(Runnable then) {
         context.channel().closeFuture().addListener(closed -> then.run());
     }
 
     /** Does a step of the login on the connection's loop; a refusal ends the connection. Any thread. */
-    void execute(Runnable step) {
+    @Override
+    public void execute(Runnable step) {
         tasks.execute(() -> {
             try {
                 step.run();
@@ -229,11 +244,13 @@ final class ConnectionHandler extends LastHandler {
         caller = who;
         identity = client;
         connectionId = reconnectsAs;
-        return endpoint.takeConnectionId(reconnectsAs, this);
+        endpoint.authenticated(this);
+        return protocol.takeConnectionId(reconnectsAs, this);
     }
 
     /** Whether the client has logged in, and has any permission now. Any thread. */
-    boolean hasPermissions() {
+    @Override
+    public boolean hasPermissions() {
         return caller != null
                 && endpoint.logins().authenticator().access().rules().allowsAnything(caller);
     }
@@ -280,15 +297,39 @@ final class ConnectionHandler extends LastHandler {
         return context.writeAndFlush(context.alloc().buffer(out.size()).writeBytes(out.array(), 0, out.size()));
     }
 
+    @Override
+    public String protocol() {
+        return Client.NATIVE_PROTOCOL;
+    }
+
+    @Override
+    public void servingChanged(Serving before, Serving next) {
+        if (before instanceof Serving.Here served && !served.hasSameLeaderAs(next))
+            shardSide.abandon(next, served.cluster().leaseMillis());
+        else if (next instanceof Serving.Here here) shardSide.tell(here.clusterFor(isEncrypted()));
+    }
+
     // ---- ends
 
+    @Override
+    public void stop() {
+        shardSide.stop();
+    }
+
+    @Override
+    public void closeIfStuck(long nowNanos, long allTakenAtNanos, boolean isDiskShort) {
+        shardSide.closeIfStuck(nowNanos, allTakenAtNanos, isDiskShort);
+    }
+
     /** What the shard was doing for the connection has failed: nothing more is done for it. Any thread. */
-    void failedOnShard(Throwable e) {
+    @Override
+    public void failedOnShard(Throwable e) {
         tasks.execute(() -> RequestFailures.end(this, endpoint, e));
     }
 
     /** Says why, and closes. */
-    void fatal(ErrorCode code, String text) {
+    @Override
+    public void fatal(ErrorCode code, String text) {
         if (stage == Stage.CLOSED) return;
         if (code == ErrorCode.PROTOCOL || code == ErrorCode.AUTHENTICATION || code == ErrorCode.LIMIT_REACHED) {
             endpoint.refusals().report(context.channel().remoteAddress(), code, text);
@@ -355,19 +396,22 @@ final class ConnectionHandler extends LastHandler {
     }
 
     /** Does something for this connection, and ends it if that fails. Any thread. */
-    void run(Runnable task) {
+    @Override
+    public void run(Runnable task) {
         tasks.run(task);
     }
 
     /** Closes the connection when it was silent for longer than allowed. */
-    void closeIfSilent(long nowNanos, long longestSilenceNanos) {
+    @Override
+    public void closeIfSilent(long nowNanos, long longestSilenceNanos) {
         if (stage == Stage.OPEN && nowNanos - input.lastReadNanos() > longestSilenceNanos) {
             LOG.warn("LMQ208 {} missed its heartbeats and is disconnected", this);
             context.close();
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         context.close();
     }
 

@@ -7,7 +7,11 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Login;
 import org.larchmq.message.Names;
-import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.Authentication;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Origin;
+import org.larchmq.protocol.edge.Reception;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.Frames;
 
@@ -16,7 +20,7 @@ import org.larchmq.wire.Frames;
  * serves clients, takes its client id and opens a session of the broker. Begins on the connection's loop, and ends on the
  * shard's.
  */
-final class Handshake {
+final class Handshake implements Reception.Applicant {
     private final Endpoint endpoint;
     private final ConnectionHandler connection;
     private final Frames.Hello hello;
@@ -33,11 +37,7 @@ final class Handshake {
     /** Nothing more of the connection is read until it is decided. */
     void begin() {
         Names.checkClientId(hello.clientId());
-        if (hello.user().length() > Names.MAX_NAME_BYTES)
-            throw ProtocolException.malformed("the user name is too long");
-        // a refused name comes into the log
-        if (hello.user().chars().anyMatch(Character::isISOControl))
-            throw ProtocolException.malformed("the user name has a control character");
+        Authentication.checkUserName(hello.user());
         // Only the broker that serves knows the users for sure, and a client takes a refused login as final.
         if (hello.user().isEmpty() && origin.certificate() == null) authenticate();
         else endpoint.onShard(() -> endpoint.reception().receive(this));
@@ -45,7 +45,7 @@ final class Handshake {
 
     private void authenticate() {
         if (!connection.isLoggingIn()) return;
-        new Authentication(endpoint.logins(), connection, origin, this::authenticated)
+        new Authentication(endpoint.logins(), connection, connection::challenge, origin, this::authenticated)
                 .begin(hello.user(), hello.password());
     }
 
@@ -60,12 +60,19 @@ final class Handshake {
         });
     }
 
-    ConnectionHandler connection() {
+    @Override
+    public void sendOn(Serving serving) {
+        connection.sendOn(serving);
+    }
+
+    @Override
+    public ConnectionHandler connection() {
         return connection;
     }
 
     /** This broker serves. On the shard's loop; frames are taken only when the broker knows the session. */
-    void connect(Serving.Here here) {
+    @Override
+    public void connect(Serving.Here here) {
         if (caller == null) {
             connection.execute(this::authenticate);
             return;

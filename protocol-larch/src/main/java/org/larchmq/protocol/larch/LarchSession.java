@@ -5,6 +5,8 @@ import org.larchmq.message.Compression;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.GroupIdLimit;
+import org.larchmq.protocol.edge.TagClaim;
 import org.larchmq.wire.ClientIdentity;
 
 /**

@@ -3,6 +3,7 @@ package org.larchmq.protocol.larch;
 import java.nio.charset.StandardCharsets;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.RedirectFrame;
 

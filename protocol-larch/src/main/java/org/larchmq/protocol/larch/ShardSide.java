@@ -8,6 +8,10 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.ClientIdClaim;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Patience;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.protocol.net.Turns;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
@@ -24,6 +28,7 @@ final class ShardSide {
     private static final long SHOW_LIFE_NANOS = 500_000_000;
 
     private final Endpoint endpoint;
+    private final Requests requests;
     private final ConnectionHandler connection;
     private final ClientIdClaim clientId;
     private final Turns.Share share;
@@ -39,8 +44,14 @@ final class ShardSide {
     private long leasedNanos;
     private volatile long lifeShownNanos = System.nanoTime() - SHOW_LIFE_NANOS;
 
-    ShardSide(Endpoint endpoint, ConnectionHandler connection, ClientIdClaim clientId, Patience patience) {
+    ShardSide(
+            Endpoint endpoint,
+            Requests requests,
+            ConnectionHandler connection,
+            ClientIdClaim clientId,
+            Patience patience) {
         this.endpoint = endpoint;
+        this.requests = requests;
         this.connection = connection;
         this.clientId = clientId;
         this.patience = patience;
@@ -158,7 +169,7 @@ final class ShardSide {
         } else {
             if (type == FrameType.CLOSE) clientId.free();
             int collectedBytes = link.collectedBytes();
-            boolean isDone = endpoint.requests().handle(open, type, bytes, from, to, turn);
+            boolean isDone = requests.handle(open, type, bytes, from, to, turn);
             link.handled(type, collectedBytes);
             if (type == FrameType.PART) showLife();
             else if (type == FrameType.CLOSE) forgetSession();

@@ -1,31 +1,13 @@
 package org.larchmq.protocol.larch;
 
 import io.netty.handler.codec.DecoderException;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import javax.net.ssl.SSLException;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.ProtocolDetector;
 
 /** Names the protocol of a peer that does not speak this one, by the first four bytes that it sent. */
 final class Strangers {
-    private static final String HTTP = "an HTTP request";
-    private static final Map<String, String> BY_BEGINNING = Map.ofEntries(
-            Map.entry("GET ", HTTP),
-            Map.entry("POST", HTTP),
-            Map.entry("PUT ", HTTP),
-            Map.entry("HEAD", HTTP),
-            Map.entry("DELE", HTTP),
-            Map.entry("OPTI", HTTP),
-            Map.entry("PATC", HTTP),
-            Map.entry("TRAC", HTTP),
-            Map.entry("CONN", "an HTTP or STOMP request"),
-            Map.entry("PRI ", "an HTTP/2 connection"),
-            Map.entry("AMQP", "an AMQP connection"),
-            Map.entry("STOM", "a STOMP connection"),
-            Map.entry("SSH-", "an SSH connection"),
-            Map.entry("PROX", "a PROXY header of a load balancer"));
-    private static final int TLS_HANDSHAKE_VERSION_3 = 0x1603;
 
     /** What a client is told that speaks the protocol, on a port for TLS. */
     static final String WITHOUT_TLS = "this port requires TLS; connect with tls:// instead of tcp://";
@@ -60,30 +42,19 @@ final class Strangers {
 
     /** Says what to do about it, for example as the reason of a refusal; null when the protocol is not known. */
     static String describe(int firstFourBytes) {
-        if (firstFourBytes >>> 16 == TLS_HANDSHAKE_VERSION_3) {
+        if (ProtocolDetector.isTls(firstFourBytes)) {
             return "this is a TLS handshake, and this port does not use TLS; connect to network.tlsPort, or with tcp://";
         }
-        String protocol = protocolOf(firstFourBytes);
+        String protocol = ProtocolDetector.byPrefix(firstFourBytes);
         if (protocol == null) return null;
-        String remedy = protocol.equals(HTTP)
+        String remedy = protocol.equals(ProtocolDetector.HTTP)
                 ? "the console, the HTTP API and the metrics are on its admin.port, usually 5681"
-                : "connect with a LarchMQ client, or to another port";
+                : "connect with a LarchMQ client, or to another port (see network.protocols)";
         return "this is " + protocol + ", and this port belongs to a LarchMQ broker; " + remedy;
     }
 
     /** Whether the peer is a browser or the like, which shows only an answer in HTTP. */
     static boolean isHttp(int firstFourBytes) {
-        return HTTP.equals(protocolOf(firstFourBytes));
-    }
-
-    /** Null when it is not known. */
-    private static String protocolOf(int firstFourBytes) {
-        byte[] beginning = {
-            (byte) (firstFourBytes >>> 24),
-            (byte) (firstFourBytes >>> 16),
-            (byte) (firstFourBytes >>> 8),
-            (byte) firstFourBytes
-        };
-        return BY_BEGINNING.get(new String(beginning, StandardCharsets.ISO_8859_1));
+        return ProtocolDetector.HTTP.equals(ProtocolDetector.byPrefix(firstFourBytes));
     }
 }

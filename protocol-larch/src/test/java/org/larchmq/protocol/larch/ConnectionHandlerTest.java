@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.wire.ClientSecret;
@@ -75,9 +77,9 @@ class ConnectionHandlerTest {
     private void receive(ByteWriter frames) {
         SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
         var about = new Endpoint.About("broker", "test");
-        var endpoint = new Endpoint(SimulatedBroker.SETTINGS, List.of(), shardLoop, about, 1 << 20, failures::add);
+        var endpoint = new Endpoint(SimulatedBroker.SETTINGS, shardLoop, about, 1 << 20, failures::add);
         endpoint.serve(new Serving.Here(broker.shard.door(), new UUID(0, 1), ClusterView.ALONE));
-        ConnectionHandler connection = new ConnectionHandler(endpoint);
+        ConnectionHandler connection = new ConnectionHandler(new LarchProtocol(endpoint));
         EmbeddedChannel channel = new EmbeddedChannel(recording(connection), connection) {
             @Override
             protected SocketAddress remoteAddress0() {

@@ -35,6 +35,8 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Serving;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.wire.ClientSecret;
@@ -97,7 +99,7 @@ class ConnectionsWithoutPermissionsTest {
         var about = new Endpoint.About("broker", "test");
         onShard(() -> {
             broker = SimulatedBroker.on(new SimulatedDisk(1), new SimulatedClock());
-            endpoint = new Endpoint(settings, List.of(), shardLoop, about, MEMORY_BYTES, failures::add);
+            endpoint = new Endpoint(settings, shardLoop, about, MEMORY_BYTES, failures::add);
             endpoint.serve(new Serving.Here(watched(broker.shard.door()), new UUID(0, 1), ClusterView.ALONE));
         });
     }
@@ -132,7 +134,7 @@ class ConnectionsWithoutPermissionsTest {
         new Frames.Hello(Protocol.VERSION, Protocol.VERSION, "", user, "right", "test", 0, 0, ClientSecret.random())
                 .encode(hello);
         onShard(() -> {
-            EmbeddedChannel channel = new EmbeddedChannel(new ConnectionHandler(endpoint)) {
+            EmbeddedChannel channel = new EmbeddedChannel(new ConnectionHandler(new LarchProtocol(endpoint))) {
                 @Override
                 protected SocketAddress remoteAddress0() {
                     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);

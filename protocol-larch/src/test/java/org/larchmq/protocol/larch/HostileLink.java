@@ -88,4 +88,15 @@ final class HostileLink implements SessionOutput {
     public void flush() {
         isTouched = false;
     }
+
+    // There is no connection to close or to pause.
+
+    @Override
+    public void close(ErrorCode code, String why) {}
+
+    @Override
+    public void hold() {}
+
+    @Override
+    public void goOn() {}
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
-import org.larchmq.protocol.larch.Endpoint.Reconnecting;
+import org.larchmq.protocol.larch.LarchProtocol.Reconnecting;
 import org.larchmq.wire.ClientIdentity;
 import org.larchmq.wire.ClientSecret;
 

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.access.NamePattern;
 import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.Views.Backlog;
 import org.larchmq.broker.session.Views.Counts;
 import org.larchmq.broker.session.Views.DestinationView;
@@ -133,6 +136,14 @@ public final class Metrics {
 
     private void vitals(Inspection.Vitals vitals) {
         out.gauge("larchmq_connections", "Open connections of messaging clients.", vitals.connections());
+        Map<String, Integer> byProtocol = new TreeMap<>(vitals.connectionsByProtocol());
+        byProtocol.putIfAbsent(Client.NATIVE_PROTOCOL, 0);
+        byProtocol.forEach((protocol, count) -> out.gauge(
+                "larchmq_protocol_connections",
+                "Open connections by protocol. A relayed one counts on both the follower and the leader.",
+                count,
+                "protocol",
+                protocol));
         out.gauge("larchmq_connections_limit", "Maximum number of connections.", vitals.maxConnections());
         out.counter(
                 "larchmq_logins", "Successful authentications, of messaging clients and over HTTP.", vitals.logins());

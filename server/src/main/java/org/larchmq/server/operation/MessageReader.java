@@ -17,6 +17,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
+import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Values;
@@ -129,6 +130,8 @@ final class MessageReader {
                     "JMSReplyTo",
                     Views.address(DestinationKind.of(in.getUnsignedByte()).isTopic(), in.getShortString()));
         if ((present & MessageLayout.HAS_TYPE) != 0) into.put("JMSType", in.getString());
+        String foreignId = OptionalHeaders.foreignId(message, 0);
+        if (foreignId != null) into.put("JMSMessageID", foreignId);
     }
 
     private Optional<String> text(byte[] body) {

@@ -153,7 +153,7 @@ class MetricsTest {
                 Instant.EPOCH,
                 Node.Phase.STOPPING,
                 100,
-                Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0)),
+                Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0, Map.of("larch", 10))),
                 Optional.of(figures),
                 Optional.of(StatusCodec.decode("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step")),
                 Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")));

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.compression;
 
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
+import org.larchmq.compression.BodyCodec;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
 import org.larchmq.message.MessageLayout;

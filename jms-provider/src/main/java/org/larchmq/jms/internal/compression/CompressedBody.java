@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.compression;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageFormatException;
 import java.nio.ByteBuffer;
+import org.larchmq.compression.BodyCodec;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.Compression;

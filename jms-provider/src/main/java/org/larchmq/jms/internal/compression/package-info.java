@@ -1,9 +1,9 @@
 /**
  * Compressed bodies: compresses what is sent, if that is asked for, and decompresses what was received. The libraries
- * are optional; nothing but their two codecs names their classes, so that their absence shows when one is needed.
+ * are optional; their absence shows when one is needed.
  *
- * <p>Called by: the session package (sending, hand-over) and the message package (reading a body). Calls: wire, error,
- * lz4-java, zstd-jni. Threads: a {@link org.larchmq.jms.internal.compression.BodyCompressor} belongs to one thread at a
+ * <p>Called by: the session package (sending, hand-over) and the message package (reading a body). Calls: wire, error.
+ * Threads: a {@link org.larchmq.jms.internal.compression.BodyCompressor} belongs to one thread at a
  * time, the rest is safe from any. Start reading at {@link org.larchmq.jms.internal.compression.BodyCompressor}, then
  * {@link org.larchmq.jms.internal.compression.CompressedBody}.
  */

@@ -3,131 +3,44 @@ package org.larchmq.jms.internal.message;
 import jakarta.jms.JMSException;
 import java.time.Instant;
 import org.larchmq.jms.internal.error.JmsErrors;
-import org.larchmq.message.Instants;
-import org.larchmq.message.MessageLayout;
-import org.larchmq.message.Utf8;
+import org.larchmq.message.ExtensionRules;
+import org.larchmq.message.ProtocolException;
 
 /**
  * The properties by which an application asks for vendor extensions, and what their values may be. They are checked
  * when they are set, so that the error appears where the mistake is.
  */
 public final class ExtensionProperties {
-    /** The key of an ordered message. */
-    public static final String GROUP_ID = "JMSXGroupID";
-
-    /** The tag, on which a selector takes the fast path. */
-    public static final String TAG = MessageLayout.TAG_PROPERTY;
-
-    /** Keys to find the message by, separated by spaces. */
-    public static final String KEYS = "JMS_LARCH_KEYS";
-
-    /** Earliest time of delivery: milliseconds since 1970, or a date and time with its offset as ISO 8601 has it. */
-    public static final String DELIVER_AT = "JMS_LARCH_DELIVER_AT";
-
-    /** Under this name, a message returns itself, also through the wrapper of an adapter. */
-    public static final String MESSAGE = "JMS_LARCH_MESSAGE";
-
-    /** Under this name, what {@code createMessage()} returns has the session that it was made in. */
-    public static final String SESSION = "JMS_LARCH_SESSION";
-
-    /** The Artemis name of {@link #DELIVER_AT}. */
-    static final String ARTEMIS_DELIVER_AT = "_AMQ_SCHED_DELIVERY";
-
-    private static final String DEDUPLICATION_ID = "JMS_LARCH_DEDUP_ID";
-    private static final int MAX_BYTES = 256;
-    private static final int MAX_KEYS = 16;
+    public static final String GROUP_ID = ExtensionRules.GROUP_ID;
+    public static final String TAG = ExtensionRules.TAG;
+    public static final String KEYS = ExtensionRules.KEYS;
+    public static final String DELIVER_AT = ExtensionRules.DELIVER_AT;
+    public static final String MESSAGE = ExtensionRules.MESSAGE;
+    public static final String SESSION = ExtensionRules.SESSION;
+    static final String ARTEMIS_DELIVER_AT = ExtensionRules.ARTEMIS_DELIVER_AT;
 
     private ExtensionProperties() {}
 
     /** @throws jakarta.jms.MessageFormatException when the property is one of these and its value is not allowed */
     static void check(String name, Object value) throws JMSException {
-        if (value == null || !(name.startsWith("JMS") || name.startsWith("_AMQ") || name.startsWith("AMQ_"))) return;
-        switch (name) {
-            case GROUP_ID -> checkLength(name, value.toString()); // portable code may set a number
-            case TAG -> checkText(name, value);
-            case KEYS -> checkKeys(value);
-            case DELIVER_AT, ARTEMIS_DELIVER_AT -> deliverAtMillis(name, value);
-            case "AMQ_SCHEDULED_DELAY", "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
-            case DEDUPLICATION_ID ->
-                throw JmsErrors.messageFormat(name + " is not supported yet; let the consumer deduplicate messages");
-            case MESSAGE, SESSION ->
-                throw JmsErrors.messageFormat("property " + name + " is reserved and cannot be set");
-            default -> {} // also what the provider sets on delivery, because applications copy it
+        try {
+            ExtensionRules.check(name, value);
+        } catch (ProtocolException e) {
+            throw JmsErrors.messageFormat(e.getMessage());
         }
     }
 
-    /** Ignoring the scheduler properties of ActiveMQ Classic would deliver the message early. */
-    private static void checkNotScheduled(String name, Object value) throws JMSException {
-        if (value.toString().matches("0?")) return;
-        throw JmsErrors.messageFormat(name + " is not supported; use setDeliveryDelay or " + DELIVER_AT);
-    }
-
-    private static void checkText(String name, Object value) throws JMSException {
-        if (!(value instanceof String text)) throw notText(name, value);
-        checkLength(name, text);
-    }
-
-    private static void checkLength(String name, String text) throws JMSException {
-        if (text.length() <= MAX_BYTES / 3) return; // a char has at most three bytes
-        int bytes = Utf8.encode(text).length;
-        if (bytes > MAX_BYTES) {
-            throw JmsErrors.messageFormat(
-                    name + " has " + bytes + " bytes, and at most " + MAX_BYTES + " are allowed; use a shorter one");
-        }
-    }
-
-    private static void checkKeys(Object value) throws JMSException {
-        if (!(value instanceof String text)) throw notText(KEYS, value);
-        String[] keys = text.trim().split("\\s+");
-        for (String key : keys) checkLength(KEYS, key);
-        if (keys.length > MAX_KEYS) {
-            throw JmsErrors.messageFormat(KEYS + " has " + keys.length + " keys, and at most " + MAX_KEYS
-                    + " are allowed; put the others into properties of their own");
-        }
-    }
-
-    private static JMSException notText(String name, Object value) {
-        return JmsErrors.messageFormat(
-                name + " must be a string, not a " + value.getClass().getName());
-    }
-
-    /**
-     * Returns a value of {@link #DELIVER_AT} in milliseconds since 1970. An instant before 1970 is 0, and one too far
-     * away for a long is the end of time.
-     */
+    /** See {@link ExtensionRules#deliverAtMillis}. */
     static long deliverAtMillis(String name, Object value) throws JMSException {
-        if (value instanceof Long || value instanceof Integer) return Math.max(0, ((Number) value).longValue());
-        if (!(value instanceof String text)) throw notATime(name, value);
-        return isNumber(text)
-                ? saturated(text)
-                : millis(Instants.withOffset(text).orElseThrow(() -> notATime(name, value)));
-    }
-
-    private static boolean isNumber(String text) {
-        return text.matches("-?[0-9]+");
-    }
-
-    private static long saturated(String number) {
-        if (number.startsWith("-")) return 0;
         try {
-            return Long.parseLong(number);
-        } catch (NumberFormatException tooLarge) {
-            return Long.MAX_VALUE;
+            return ExtensionRules.deliverAtMillis(name, value);
+        } catch (ProtocolException e) {
+            throw JmsErrors.messageFormat(e.getMessage());
         }
     }
 
-    /** Returns an instant in milliseconds since 1970, as near as a long from 0 on can have it. */
+    /** See {@link ExtensionRules#millis}. */
     public static long millis(Instant instant) {
-        if (instant.isBefore(Instant.EPOCH)) return 0;
-        try {
-            return instant.toEpochMilli();
-        } catch (ArithmeticException e) {
-            return Long.MAX_VALUE;
-        }
-    }
-
-    private static JMSException notATime(String name, Object value) {
-        return JmsErrors.messageFormat(name + " is '" + value + "'; write milliseconds since 1970, or a date and"
-                + " time with its offset, for example 2030-12-24T18:00:00Z");
+        return ExtensionRules.millis(instant);
     }
 }

@@ -14,6 +14,7 @@ import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.ProtocolException;
 
 /**
@@ -46,6 +47,7 @@ abstract class MessageHeaders implements Message {
         int flags = frame.get(at + MessageLayout.FLAGS);
         encodedHeaders = encoded;
         hasIdentity = (flags & MessageLayout.FLAG_NO_MESSAGE_ID) == 0;
+        messageId = OptionalHeaders.foreignId(frame, at);
         deliveryMode =
                 (flags & MessageLayout.FLAG_PERSISTENT) != 0 ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
         producerId = MessageLayout.producerId(frame, at);

@@ -61,6 +61,7 @@ export function Connections({values: {search}}) {
         column('User', userOf),
         column('Client id', 'client'),
         {...column('Address', 'address'), kind: 'whole'},
+        column('Protocol', 'protocol'),
         column('Version', 'version'),
         column('Activity', activity),
         may('connection close') && actions(row => closeAction(row.id)),
@@ -73,7 +74,7 @@ export function Connection({values: {id}}) {
   return [heading(`Connection ${id}`, shown.answer && closeAction(id, href('connections'))), loaded(shown, ({connection}) => [
     h('section', null, facts([
       ['User', userOf(connection)], ['Client id', connection.client], ['Address', connection.address],
-      ['Version', connection.version], ['Activity', activity(connection)],
+      ['Protocol', connection.protocol], ['Version', connection.version], ['Activity', activity(connection)],
     ])),
     section('Consumers', consumers({connection: id})),
   ])];

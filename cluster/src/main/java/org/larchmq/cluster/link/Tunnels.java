@@ -1,0 +1,163 @@
+package org.larchmq.cluster.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+
+/**
+ * Byte streams between members, over the cluster port. A follower opens one for each client that it relays.
+ *
+ * <p>The first frame is TUNNEL: cluster id 8, replica 8, and a preamble. The peer answers REFUSED, or an empty TUNNEL frame, after
+ * which both directions are unframed. Confined to the shard's loop.
+ */
+@NullMarked
+public final class Tunnels {
+    /** A peer tolerates only a few dozen unidentified connections. */
+    private static final int MAX_DIALING = 8;
+
+    private static final long HANDSHAKE_SECONDS = 5;
+    private static final WriteBufferWaterMark PENDING_BYTES = new WriteBufferWaterMark(64 << 10, 128 << 10);
+
+    private final Links links;
+    private final Set<Dial> queued = new LinkedHashSet<>();
+    private int dialing;
+    private volatile @Nullable Acceptor acceptor;
+
+    /** Takes the tunnels that other members open. */
+    public interface Acceptor {
+        /** Returns the handler of the stream. Throws a {@code ProtocolException} to refuse it. */
+        ChannelHandler accept(Channel channel, boolean isEncrypted, ByteReader preamble);
+    }
+
+    Tunnels(Links links) {
+        this.links = links;
+    }
+
+    /** Any thread. */
+    public void serve(Acceptor handler) {
+        acceptor = handler;
+    }
+
+    ChannelHandler accept(Channel channel, ByteReader in) {
+        long clusterId = in.getLong();
+        Card member = links.card(new ReplicaId(in.getLong()));
+        Acceptor current = acceptor;
+        if (current == null
+                || member == null
+                || clusterId != links.exchange().card().clusterId()) {
+            throw new BadMessage("only a connected member of this cluster may relay clients", null);
+        }
+        return current.accept(channel, links.isEncrypted(), in);
+    }
+
+    /** Replaces the framing handlers, and tells the new one that its channel is active. */
+    static void handOver(ChannelHandlerContext framed, ChannelHandler stream) {
+        ChannelPipeline pipeline = framed.pipeline();
+        framed.channel().config().setWriteBufferWaterMark(PENDING_BYTES);
+        framed.channel()
+                .config()
+                .setRecvByteBufAllocator(new io.netty.channel.AdaptiveRecvByteBufAllocator().maxMessagesPerRead(2));
+        pipeline.addLast(stream);
+        framed.fireChannelActive();
+        pipeline.remove(framed.handler());
+        pipeline.remove(FrameCutter.class);
+    }
+
+    /** Opens a tunnel. The result completes on the loop; cancelling it abandons the attempt. */
+    public CompletableFuture<Channel> open(String address, byte[] preamble, ChannelHandler stream) {
+        Dial dial = new Dial(address, preamble, stream);
+        queued.add(dial);
+        var unused = dial.result.whenComplete((channel, failure) -> {
+            if (failure != null && dial.channel != null) dial.channel.close();
+            if (!queued.remove(dial)) dialing--;
+            dialNext();
+        });
+        dialNext();
+        return dial.result;
+    }
+
+    private void dialNext() {
+        if (dialing >= MAX_DIALING || queued.isEmpty() || links.isClosed()) return;
+        Dial next = queued.iterator().next();
+        queued.remove(next);
+        dialing++;
+        links.resolve(next.address, next::connect);
+    }
+
+    private final class Dial extends SimpleChannelInboundHandler<ByteBuf> {
+        private final String address;
+        private final byte[] preamble;
+        private final ChannelHandler stream;
+        private final CompletableFuture<Channel> result = new CompletableFuture<>();
+        private @Nullable Channel channel;
+
+        Dial(String address, byte[] preamble, ChannelHandler stream) {
+            this.address = address;
+            this.preamble = preamble;
+            this.stream = stream;
+        }
+
+        void connect(InetSocketAddress to) {
+            if (to.isUnresolved()) fail("its name cannot be resolved");
+            if (result.isDone()) return;
+            ChannelFuture connecting = links.dial(to, links.pipeline(true, cutter -> this));
+            channel = connecting.channel();
+            connecting.addListener(connected -> {
+                if (!connected.isSuccess())
+                    fail(String.valueOf(connected.cause().getMessage()));
+            });
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.executor().schedule(() -> fail("it does not answer"), HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+            Card self = links.exchange().card();
+            ByteWriter out = new ByteWriter(256)
+                    .putLong(self.clusterId())
+                    .putLong(self.replica().bits())
+                    .putBytes(preamble);
+            context.writeAndFlush(Link.frame(FrameType.TUNNEL, out.toByteBuffer()));
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+            FrameType type = FrameType.of(frame.readByte());
+            if (type == FrameType.REFUSED)
+                fail(Refusal.decode(new ByteReader(frame.nioBuffer())).why());
+            if (type != FrameType.TUNNEL || result.isDone()) return;
+            handOver(context, stream);
+            result.complete(context.channel());
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            fail("it closed the connection");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            fail(String.valueOf(cause.getMessage()));
+        }
+
+        private void fail(String why) {
+            if (!result.isDone())
+                result.completeExceptionally(new IOException("cannot relay to " + address + ": " + why));
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package org.larchmq.protocol.connection;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** A protocol in which the client speaks first. One instance serves all its ports of a broker. */
+@NullMarked
+public interface ClientProtocol {
+    /** The name in metrics, listings, audit records and relay preambles. */
+    String name();
+
+    /** Whether a connection that starts with these bytes, big-endian, can be of this protocol. */
+    boolean recognizes(long firstEightBytes);
+
+    /** What an unrecognized client is sent before it is disconnected. */
+    default byte[] mismatchReply() {
+        return new byte[0];
+    }
+
+    /** The names that TLS offers by ALPN. */
+    default List<String> alpn() {
+        return List.of();
+    }
+
+    /** Takes a connection on the broker that serves clients. It may append handlers to the pipeline. */
+    ProtocolHandler connect(EdgeConnection connection);
+}

@@ -1,0 +1,101 @@
+package org.larchmq.protocol.connection;
+
+import io.netty.channel.Channel;
+import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.Origin;
+import org.larchmq.protocol.net.TlsGate;
+
+/**
+ * How a client has reached the cluster. A follower sends this to the leader as the relay's preamble, big-endian:
+ * <pre>
+ * | field       | layout                                     |
+ * | protocol    | length 2, name                             |
+ * | client      | length 1, IP address, port 2               |
+ * | dialled     | the same                                   |
+ * | isTls       | 1                                          |
+ * | certificate | length 4, DER; length 0 without one        |
+ * </pre>
+ *
+ * @param dialled the local address of the socket that accepted the client
+ */
+@NullMarked
+public record ClientRoute(
+        String protocol, InetSocketAddress client, InetSocketAddress dialled, boolean isTls, Origin origin) {
+    static ClientRoute of(String protocol, Channel channel) {
+        Origin direct = Origin.of(channel);
+        boolean isTls = channel.pipeline().get(TlsGate.HANDLER) != null;
+        var origin = new Origin(
+                direct.address(), direct.certificate(), direct.isLocal(), direct.isPrivate(), via(protocol, isTls));
+        return new ClientRoute(
+                protocol,
+                (InetSocketAddress) channel.remoteAddress(),
+                (InetSocketAddress) channel.localAddress(),
+                isTls,
+                origin);
+    }
+
+    private static String via(String protocol, boolean isTls) {
+        return isTls ? protocol + "+tls" : protocol;
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(128).putShortString(protocol);
+        for (InetSocketAddress address : List.of(client, dialled)) {
+            byte[] ip = address.getAddress().getAddress();
+            out.putByte(ip.length).putBytes(ip).putShort(address.getPort());
+        }
+        try {
+            byte[] certificate = origin.certificate() == null
+                    ? new byte[0]
+                    : origin.certificate().getEncoded();
+            return out.putByte(isTls ? 1 : 0)
+                    .putInt(certificate.length)
+                    .putBytes(certificate)
+                    .toByteArray();
+        } catch (CertificateException e) {
+            throw ProtocolException.malformed("the client certificate cannot be encoded: " + e.getMessage());
+        }
+    }
+
+    /** A client is local or private only if the hop between the brokers is too. Only an authenticated member can vouch for a certificate. */
+    static ClientRoute decode(ByteReader in, boolean isHopLocal, boolean isHopEncrypted) {
+        try {
+            String protocol = in.getShortString();
+            InetSocketAddress client = address(in);
+            InetSocketAddress dialled = address(in);
+            boolean isTls = in.getByte() != 0;
+            byte[] der = in.getBytes(in.getSize());
+            X509Certificate certificate = der.length == 0 || !isHopEncrypted
+                    ? null
+                    : (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+            boolean isLocal = client.getAddress().isLoopbackAddress();
+            boolean isPrivate = (isLocal || isTls) && (isHopLocal || isHopEncrypted);
+            return new ClientRoute(
+                    protocol,
+                    client,
+                    dialled,
+                    isTls,
+                    new Origin(
+                            client.getAddress(), certificate, isLocal && isHopLocal, isPrivate, via(protocol, isTls)));
+        } catch (UnknownHostException | CertificateException e) {
+            throw ProtocolException.malformed("malformed relay preamble: " + e.getMessage());
+        }
+    }
+
+    private static InetSocketAddress address(ByteReader in) throws UnknownHostException {
+        return new InetSocketAddress(
+                InetAddress.getByAddress(in.getBytes(in.getUnsignedByte())), in.getUnsignedShort());
+    }
+}

@@ -1,0 +1,543 @@
+package org.larchmq.protocol.connection;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.edge.Authentication;
+import org.larchmq.protocol.edge.ClientConnection;
+import org.larchmq.protocol.edge.ConnectionCost;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.edge.Patience;
+import org.larchmq.protocol.edge.ProtocolDetector;
+import org.larchmq.protocol.edge.Reception;
+import org.larchmq.protocol.edge.RequestFailures;
+import org.larchmq.protocol.edge.Serving;
+import org.larchmq.protocol.net.LoopTasks;
+import org.larchmq.protocol.net.TlsGate;
+import org.larchmq.protocol.session.EdgeSession;
+import org.larchmq.protocol.session.MemoryAccount;
+import org.larchmq.protocol.session.SessionHost;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lifecycle of a third-party client's connection. Whatever its protocol code throws ends this connection only.
+ * <pre>
+ * | state     | next                                                               |
+ * | DETECTING | WAITING, once the first bytes fit the protocol                     |
+ * | WAITING   | SERVING on the leader; RELAYING on a follower                      |
+ * | any       | CLOSING on an error or a change of leader; CLOSED in the next task |
+ * </pre>
+ */
+@NullMarked
+public final class EdgeConnection implements SessionHost {
+    private static final Logger LOG = LoggerFactory.getLogger(EdgeConnection.class);
+    /** For the last output to leave, and for the last input to be handled. */
+    private static final long LINGER_MILLIS = 5_000;
+    /** A client that leaves so much output unread is not read either. */
+    private static final int MAX_UNWRITTEN_BYTES = 4 << 20;
+
+    private static final int MAX_SESSIONS = 256;
+
+    private enum State {
+        DETECTING,
+        WAITING,
+        SERVING,
+        RELAYING,
+        CLOSING,
+        CLOSED
+    }
+
+    private final Endpoint endpoint;
+    private final ClientProtocol protocol;
+    private final @Nullable RelayTransport relay;
+    private final Channel channel;
+    private final boolean isRelayed;
+    private final SocketAddress clientAddress;
+    private final LoopTasks tasks;
+    private final MemoryAccount memory;
+    private final Patience patience = new Patience();
+    private final FrameInput input;
+    private final ConnectionCost cost;
+    private final SocketEvents socket = new SocketEvents();
+    private final List<EdgeSession> sessions = new ArrayList<>(1);
+    private volatile State state = State.DETECTING;
+    private volatile @Nullable Caller caller;
+    private @Nullable ClientRoute route;
+    private @Nullable ProtocolHandler handler;
+    private @Nullable BrokerDoor door;
+    private @Nullable Future<?> handshakeTimeout;
+
+    EdgeConnection(
+            Endpoint endpoint,
+            ClientProtocol protocol,
+            @Nullable RelayTransport relay,
+            Channel channel,
+            @Nullable ClientRoute relayed) {
+        this.endpoint = endpoint;
+        this.protocol = protocol;
+        this.relay = relay;
+        this.channel = channel;
+        this.route = relayed;
+        this.isRelayed = relayed != null;
+        this.clientAddress = relayed != null ? relayed.client() : channel.remoteAddress();
+        this.tasks = new LoopTasks(channel.eventLoop(), this::failed);
+        this.memory = new MemoryAccount(endpoint.memory(), this::hasPermissions);
+        this.input = new FrameInput(channel, endpoint.turns(), memory, patience, () -> run(this::read));
+        this.cost = new ConnectionCost(endpoint.loginDelays(), clientAddress);
+    }
+
+    void start() {
+        channel.pipeline().addLast(socket);
+        if (!endpoint.opened(this)) {
+            state = State.CLOSED;
+            endpoint.refusals().report(clientAddress, ErrorCode.LIMIT_REACHED, endpoint.connectionLimitText());
+            channel.close();
+            return;
+        }
+        handshakeTimeout = schedule(
+                () -> fatal(ErrorCode.PROTOCOL, "the client did not authenticate within network.handshakeTimeout"),
+                endpoint.settings().handshakeTimeoutMillis());
+    }
+
+    // ---- for protocols
+
+    /** Writes to it are flushed after each batch of frames, callback and task. */
+    public Channel channel() {
+        return channel;
+    }
+
+    /** Passes inbound events to the handlers that the protocol has appended to the pipeline. */
+    public ChannelHandlerContext context() {
+        return channel.pipeline().context(socket);
+    }
+
+    public ClientRoute route() {
+        return requireNonNull(route);
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    /** Prepares a login. A refusal is thrown, or ends the connection if it is decided later. */
+    public Authentication authentication(Authentication.Challenger challenger, Consumer<Caller> accepted) {
+        return new Authentication(endpoint.logins(), this, challenger, route().origin(), who -> {
+            if (caller == null) TlsGate.loggedIn(channel.pipeline());
+            caller = who;
+            accepted.accept(who);
+        });
+    }
+
+    /**
+     * Opens a session, which completes the handshake.
+     *
+     * @throws ProtocolException if a limit is reached
+     */
+    public EdgeSession openSession(Caller who, String product) {
+        if (state != State.SERVING) throw new ProtocolException(ErrorCode.STOPPING, "the connection is closing");
+        if (sessions.size() == MAX_SESSIONS)
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED, "at most " + MAX_SESSIONS + " clients may share a connection");
+        EdgeSession session = new EdgeSession(this, endpoint, requireNonNull(door), who, product);
+        sessions.add(session);
+        handshakeCompleted();
+        return session;
+    }
+
+    /** Ends a session before its connection; see {@link EdgeSession#end}. */
+    public void endSession(EdgeSession session, boolean isLost) {
+        if (sessions.remove(session)) session.end(isLost);
+        if (!isLost) cost.closedCleanly();
+    }
+
+    /** Cancels the handshake timeout. */
+    public void handshakeCompleted() {
+        if (handshakeTimeout != null) handshakeTimeout.cancel(false);
+        endpoint.authenticated(this);
+    }
+
+    @Override
+    public String protocol() {
+        return protocol.name();
+    }
+
+    @Override
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return state != State.CLOSING && state != State.CLOSED;
+    }
+
+    @Override
+    public boolean isLoggingIn() {
+        return isOpen();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return isOpen() && channel.isWritable();
+    }
+
+    /** The leader judges a relayed client. */
+    @Override
+    public boolean hasPermissions() {
+        Caller who = caller;
+        return state == State.RELAYING
+                || (who != null
+                        && endpoint.logins().authenticator().access().rules().allowsAnything(who));
+    }
+
+    @Override
+    public void pauseReads() {
+        input.pause();
+    }
+
+    @Override
+    public void resumeReads() {
+        input.resume();
+    }
+
+    @Override
+    public void flush() {
+        if (handler != null) handler.flush();
+        channel.flush();
+    }
+
+    @Override
+    public void run(Runnable task) {
+        if (isOpen()) tasks.run(task);
+    }
+
+    /** The task also runs if the connection has ended meanwhile. */
+    @Override
+    public void execute(Runnable task) {
+        tasks.execute(() -> {
+            task.run();
+            run(this::flush);
+        });
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delayMillis) {
+        return tasks.executeLater(
+                () -> {
+                    run(task);
+                    run(this::flush);
+                },
+                delayMillis);
+    }
+
+    @Override
+    public void whenClosed(Runnable then) {
+        channel.closeFuture().addListener(closed -> then.run());
+    }
+
+    // ---- input
+
+    private void read() {
+        if (state == State.DETECTING && input.unread().readableBytes() >= ProtocolDetector.PREFIX_BYTES) detect();
+        input.read(handler);
+        for (int i = 0; i < sessions.size(); i++) sessions.get(i).readComplete();
+        flush();
+        if (!channel.isActive() && !input.isPaused()) end(true, null);
+    }
+
+    private void detect() {
+        long prefix = input.unread().getLong(input.unread().readerIndex());
+        if (!protocol.recognizes(prefix)) {
+            channel.write(Unpooled.wrappedBuffer(protocol.mismatchReply()));
+            throw ProtocolException.malformed("this is " + ProtocolDetector.describe(prefix)
+                    + ", and this port expects " + protocol.name() + "; check the client's port and TLS settings");
+        }
+        if (route == null) route = ClientRoute.of(protocol.name(), channel);
+        state = State.WAITING;
+        input.pause();
+        var unused =
+                schedule(() -> endpoint.reception().receive(new Routing()), cost.loginDelayMillis(System.nanoTime()));
+    }
+
+    /** Serves or relays the connection, once the leader is known. */
+    private final class Routing implements Reception.Applicant {
+        @Override
+        public ClientConnection connection() {
+            return EdgeConnection.this;
+        }
+
+        @Override
+        public void connect(Serving.Here here) {
+            run(() -> {
+                checkFeatureLevel();
+                door = here.door();
+                state = State.SERVING;
+                handler = protocol.connect(EdgeConnection.this);
+                channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                        failed(cause);
+                    }
+                });
+                input.resume();
+            });
+        }
+
+        @Override
+        public void sendOn(Serving serving) {
+            cost.closedCleanly();
+            TlsGate.sentOn(channel.pipeline());
+            if (serving instanceof Serving.Nobody nobody) refuse(ErrorCode.NOT_LEADER, nobody.why());
+            else if (isRelayed || relay == null) fatal(ErrorCode.NOT_LEADER, "this broker is not the leader");
+            else run(this::startRelay);
+        }
+
+        private void startRelay() {
+            checkFeatureLevel();
+            state = State.RELAYING;
+            RelayHandler relaying = new RelayHandler(EdgeConnection.this);
+            handler = relaying;
+            relaying.start(requireNonNull(relay), EdgeConnection.this::handshakeCompleted);
+            input.resume();
+        }
+
+        private void checkFeatureLevel() {
+            if (relay == null || !relay.needsUpgrade()) return;
+            throw new ProtocolException(
+                    ErrorCode.UNSUPPORTED,
+                    protocol.name()
+                            + " needs feature level 2; upgrade all brokers, then run `larchmq cluster upgrade`");
+        }
+    }
+
+    private final class SocketEvents extends ChannelDuplexHandler {
+        private long unwrittenBytes;
+        private boolean isBackedUp;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (!isOpen()) {
+                bytes.release();
+                return;
+            }
+            cost.read(bytes.readableBytes());
+            input.add(bytes);
+            run(EdgeConnection.this::read);
+        }
+
+        /** Keeps a protocol's decoders from reading during a pause. */
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (channel.config().isAutoRead()) context.read();
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            int bytes = ((ByteBuf) message).capacity();
+            countUnwritten(bytes);
+            context.write(message, promise.unvoid()).addListener(done -> countUnwritten(-bytes));
+        }
+
+        private void countUnwritten(int bytes) {
+            memory.addOutput(bytes);
+            unwrittenBytes += bytes;
+            boolean isFull = unwrittenBytes > MAX_UNWRITTEN_BYTES;
+            if (isFull && !isBackedUp) input.pause();
+            else if (!isFull && isBackedUp) input.resume();
+            isBackedUp = isFull;
+            if (unwrittenBytes == 0) sessions.forEach(EdgeSession::writable);
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            context.fireChannelWritabilityChanged();
+            if (!isWritable() || handler == null) return;
+            sessions.forEach(EdgeSession::writable);
+            handler.writable();
+        }
+
+        /** Frames that have arrived are still handled: they may be acknowledgements or one-way sends. */
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            if (handler == null || !input.isPaused()) end(true, null);
+            else if (isOpen()) tasks.executeLater(() -> end(true, null), LINGER_MILLIS);
+            context.fireChannelInactive();
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (!(event instanceof TlsGate.WithoutTls plain)) return;
+            String what = requireNonNullElse(ProtocolDetector.byPrefix(plain.firstFourBytes()), "a connection");
+            fatal(
+                    ErrorCode.PROTOCOL,
+                    "this is " + what + " without TLS, and this " + protocol.name() + " port requires TLS");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            failed(cause);
+        }
+    }
+
+    // ---- the end
+
+    private void failed(Throwable failure) {
+        Throwable cause =
+                failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ProtocolException refused) {
+            fatal(refused.code(), String.valueOf(refused.getMessage()));
+        } else if (cause instanceof SSLException) {
+            fatal(ErrorCode.PROTOCOL, "the TLS connection has failed: " + cause.getMessage());
+        } else if (cause instanceof IOException) {
+            channel.close();
+        } else {
+            if (cause instanceof OutOfMemoryError) endpoint.shardFailed(cause);
+            LOG.error("LMQ209 Connection {} failed", this, cause);
+            fatal(ErrorCode.INTERNAL, "the broker failed to handle the request; its log says why");
+        }
+    }
+
+    @Override
+    public void failedOnShard(Throwable failure) {
+        RequestFailures.end(this, endpoint, failure);
+        fatal(ErrorCode.STOPPING, "the broker is stopping");
+    }
+
+    @Override
+    public void fatal(ErrorCode code, String why) {
+        if (code == ErrorCode.STOPPING || code == ErrorCode.NOT_LEADER) {
+            cost.closedCleanly();
+            end(false, new Answer.Refused(code, why));
+        } else {
+            refuse(code, why);
+        }
+    }
+
+    /** Like {@link #fatal}, but always logs the reason. */
+    void refuse(ErrorCode code, String why) {
+        if (isOpen()) endpoint.refusals().report(clientAddress, code, why.replaceAll("\\p{Cntrl}", " "));
+        end(true, new Answer.Refused(code, why));
+    }
+
+    /** Closes after what was written has left, without an error. */
+    public void closeGracefully() {
+        cost.closedCleanly();
+        end(false, null);
+    }
+
+    /** The caller may be inside the broker or the protocol's codec, so the rest happens in a task of its own. */
+    private void end(boolean isLost, Answer.@Nullable Refused error) {
+        if (!isOpen()) return;
+        state = State.CLOSING;
+        input.pause();
+        tasks.execute(() -> {
+            endSessions(isLost);
+            ProtocolHandler last = handler;
+            if (last != null) {
+                tasks.run(() -> {
+                    if (error != null) last.closing(error.code(), error.why());
+                    last.flush();
+                });
+                tasks.run(last::closed);
+            }
+            release();
+        });
+    }
+
+    private void endSessions(boolean isLost) {
+        while (!sessions.isEmpty()) sessions.remove(sessions.size() - 1).end(isLost);
+    }
+
+    private void release() {
+        state = State.CLOSED;
+        if (handshakeTimeout != null) handshakeTimeout.cancel(false);
+        input.discard();
+        endpoint.reception().left(this);
+        cost.ended(input.spentNanos(), System.nanoTime());
+        whenClosed(() -> {
+            memory.close();
+            endpoint.closed(this);
+        });
+        closeWhenFlushed(channel);
+    }
+
+    static void closeWhenFlushed(Channel channel) {
+        if (!channel.isOpen()) return;
+        channel.pipeline().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        Future<?> limit = new LoopTasks(channel.eventLoop(), channel.pipeline()::fireExceptionCaught)
+                .executeLater(channel::close, LINGER_MILLIS);
+        channel.closeFuture().addListener(closed -> limit.cancel(false));
+    }
+
+    @Override
+    public void close() {
+        tasks.runOnLoop(() -> fatal(ErrorCode.STOPPING, "the broker is stopping, or has too many connections"));
+    }
+
+    @Override
+    public void stop() {
+        endSessions(false);
+    }
+
+    @Override
+    public void servingChanged(Serving before, Serving next) {
+        if (handler == null || before.hasSameLeaderAs(next)) return;
+        fatal(ErrorCode.NOT_LEADER, "the cluster's leader has changed; connect again");
+        endSessions(false);
+    }
+
+    @Override
+    public void closeIfSilent(long nowNanos, long longestSilenceNanos) {
+        if (state != State.SERVING || input.silentNanos(nowNanos) <= longestSilenceNanos) return;
+        LOG.warn("LMQ208 {} missed its heartbeats and is disconnected", this);
+        end(
+                true,
+                new Answer.Refused(ErrorCode.LIMIT_REACHED, "the client missed three heartbeats (network.heartbeat)"));
+    }
+
+    @Override
+    public void closeIfStuck(long nowNanos, long allTakenAtNanos, boolean isDiskShort) {
+        boolean isWanted = endpoint.memory().isOutputFull() || (isDiskShort && memory.pinsLog());
+        if (patience.isOutputStuck(memory.sentBytes(), memory.outputBytes(), allTakenAtNanos, nowNanos) && isWanted) {
+            LOG.warn(
+                    "LMQ214 {} is disconnected as a slow consumer: {} bytes of output are pending",
+                    this,
+                    memory.outputBytes());
+            channel.close();
+        } else if (memory.isHoarding(nowNanos)
+                || (patience.isPartLate(nowNanos) && endpoint.memory().isInputShort())) {
+            LOG.warn("LMQ215 {} is disconnected: it did not complete a large frame", this);
+            channel.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return protocol.name() + " client " + clientAddress;
+    }
+}

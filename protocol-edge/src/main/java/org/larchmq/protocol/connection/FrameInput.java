@@ -1,0 +1,120 @@
+package org.larchmq.protocol.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.protocol.edge.Patience;
+import org.larchmq.protocol.net.Turns;
+import org.larchmq.protocol.net.Unread;
+import org.larchmq.protocol.session.MemoryAccount;
+
+/** Cuts a connection's bytes into frames, and passes them on within its share of the loop's time. */
+@NullMarked
+final class FrameInput {
+    /** Unread bytes that each connection may have, whatever the others use. */
+    private static final int FREE_BYTES = 16 << 10;
+
+    private final Channel channel;
+    private final Turns turns;
+    private final Turns.Share share;
+    private final MemoryAccount memory;
+    private final Patience patience;
+    private @Nullable ByteBuf unread;
+    private int reservedBytes;
+    private int pauses;
+    private boolean awaitsTurn;
+    private long lastReadNanos = System.nanoTime();
+
+    /** @param turn calls {@link #read} when it is the connection's turn */
+    FrameInput(Channel channel, Turns turns, MemoryAccount memory, Patience patience, Runnable turn) {
+        this.channel = channel;
+        this.turns = turns;
+        this.memory = memory;
+        this.patience = patience;
+        this.share = new Turns.Share(() -> {
+            awaitsTurn = false;
+            turn.run();
+        });
+    }
+
+    void add(ByteBuf bytes) {
+        lastReadNanos = System.nanoTime();
+        ByteBuf before = unread;
+        if (before != null && before.refCnt() > 1) { // a retained frame must not be moved
+            unread = before.copy();
+            before.release();
+        }
+        unread = Unread.join(channel.alloc(), unread, bytes);
+    }
+
+    ByteBuf unread() {
+        return unread == null ? Unpooled.EMPTY_BUFFER : unread;
+    }
+
+    /** Passes on complete frames, if there is a handler yet, and accounts for the rest. */
+    void read(@Nullable ProtocolHandler handler) {
+        if (handler != null) readFrames(handler);
+        int left = unread().readableBytes();
+        if (left == 0) discard();
+        memory.release(reservedBytes);
+        reservedBytes = 0;
+        if (left > FREE_BYTES) {
+            memory.reserve(left);
+            reservedBytes = left;
+            if (!isPaused()) patience.partArrived(lastReadNanos);
+        }
+        // a pause stops the socket only once bytes pile up, which spares short pauses two system calls
+        channel.config().setAutoRead(left == 0 || !isPaused());
+    }
+
+    private void readFrames(ProtocolHandler handler) {
+        long began = turns.nowNanos();
+        long until = turns.begin(share, began);
+        try {
+            while (!isPaused() && unread().isReadable()) {
+                int size = handler.frameBytes(unread());
+                if (size == 0 || size > unread().readableBytes()) return;
+                patience.noPart();
+                if (turns.nowNanos() - until >= 0) awaitTurn();
+                else handler.frame(unread().readSlice(size));
+            }
+        } finally {
+            turns.end(share, began, turns.nowNanos());
+        }
+    }
+
+    boolean isPaused() {
+        return pauses > 0 || awaitsTurn;
+    }
+
+    void pause() {
+        pauses++;
+    }
+
+    void resume() {
+        if (--pauses > 0) return;
+        lastReadNanos = System.nanoTime();
+        awaitTurn();
+    }
+
+    private void awaitTurn() {
+        awaitsTurn = true;
+        turns.waitFor(share);
+    }
+
+    /** A client whose frames wait for the broker is not silent. */
+    long silentNanos(long nowNanos) {
+        return isPaused() && unread().isReadable() ? 0 : nowNanos - lastReadNanos;
+    }
+
+    long spentNanos() {
+        return share.spentNanos();
+    }
+
+    void discard() {
+        if (unread != null) unread.release();
+        unread = null;
+    }
+}

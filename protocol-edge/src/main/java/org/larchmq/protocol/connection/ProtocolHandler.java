@@ -1,0 +1,30 @@
+package org.larchmq.protocol.connection;
+
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ErrorCode;
+
+/** One connection of a {@link ClientProtocol}. An exception from any method ends only that connection. */
+@NullMarked
+public interface ProtocolHandler {
+    /**
+     * Returns the whole size of the frame at the reader index, without consuming anything; 0 if more bytes are needed to tell.
+     * Throws a {@code ProtocolException} if the size is not allowed.
+     */
+    int frameBytes(ByteBuf in);
+
+    /** Handles a frame, which is valid only during the call. */
+    void frame(ByteBuf frame);
+
+    /** Writes what the handler has buffered; the connection is about to be flushed. */
+    default void flush() {}
+
+    /** The connection is writable again. */
+    default void writable() {}
+
+    /** Writes the protocol's error, before the broker closes the connection. */
+    void closing(ErrorCode code, String why);
+
+    /** Releases resources. Called once; the connection's sessions have ended. */
+    void closed();
+}

@@ -1,0 +1,207 @@
+package org.larchmq.protocol.edge;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AuditEvent;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.Mechanism;
+import org.larchmq.broker.access.Role;
+import org.larchmq.broker.access.WrongPasswords;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.scram.ScramException;
+import org.larchmq.scram.ScramServer;
+import org.larchmq.scram.ScramVerifier;
+
+/**
+ * Finds out who a client is: by its certificate, by a password, or by a SCRAM exchange. A
+ * refusal is thrown as a {@link ProtocolException}. On the connection's loop.
+ */
+public final class Authentication {
+    private final Logins logins;
+    private final Authenticator authenticator;
+    private final ClientConnection connection;
+    private final Challenger challenger;
+    private final Origin origin;
+    private final Consumer<Caller> accepted;
+    private Caller caller;
+
+    /** Carries the steps of an exchange to the client. */
+    public interface Challenger {
+        /** @param answered takes the client's response; null for the last step, which has none */
+        void challenge(String text, Consumer<String> answered);
+    }
+
+    public Authentication(
+            Logins logins,
+            ClientConnection connection,
+            Challenger challenger,
+            Origin origin,
+            Consumer<Caller> accepted) {
+        this.logins = logins;
+        this.authenticator = logins.authenticator();
+        this.connection = connection;
+        this.challenger = challenger;
+        this.origin = origin;
+        this.accepted = accepted;
+    }
+
+    public void begin(String user, String password) {
+        begin(user, password.isEmpty() ? null : Mechanism.PLAIN, password);
+    }
+
+    /** @param mechanism null to let the client choose. @param response the password, or the first SCRAM message */
+    public void begin(String user, Mechanism mechanism, String response) {
+        checkUserName(user);
+        String certified = origin.certificate() == null
+                ? ""
+                : authenticator.userOf(origin.certificate()).orElse("");
+        caller = origin.caller(user.isEmpty() ? certified : user, logins.isNetworkTrusted());
+        boolean isCertified = !certified.isEmpty() && certified.equals(caller.user());
+        // a SCRAM client insists on the broker's proof
+        if (isCertified && mechanism != Mechanism.SCRAM_SHA_256) accept("certificate");
+        else if (user.isEmpty()) check("", "anonymous");
+        else if (isCounted() && logins.wrongPasswords().isBlocked(caller, System.nanoTime()))
+            throw refusal(ErrorCode.LIMIT_REACHED, WrongPasswords.TOO_MANY);
+        else if (mechanism != null) chosen(mechanism + " " + response);
+        else challenger.challenge(String.join(",", offered()), this::chosen);
+    }
+
+    /** Concludes a login whose proof the protocol has checked itself, with the usual lockout and audit. */
+    public void conclude(String user, boolean isProven, String how) {
+        checkUserName(user);
+        caller = origin.caller(user, logins.isNetworkTrusted());
+        require(isProven);
+        accept(how);
+    }
+
+    /** A refused name is logged. */
+    public static void checkUserName(String user) {
+        if (user.length() > Names.MAX_NAME_BYTES) throw ProtocolException.malformed("the user name is too long");
+        if (user.chars().anyMatch(Character::isISOControl))
+            throw ProtocolException.malformed("the user name has a control character");
+    }
+
+    private List<String> offered() {
+        // the owner's secret is random and made at each start: it has no verifier
+        Set<Mechanism> enabled =
+                caller.user().equals(Caller.OWNER) ? Set.of(Mechanism.PLAIN) : authenticator.mechanisms();
+        return enabled.stream()
+                .filter(mechanism -> mechanism != Mechanism.PLAIN || origin.isPrivate())
+                .sorted()
+                .map(Mechanism::toString)
+                .toList();
+    }
+
+    private void chosen(String answer) {
+        String[] parts = answer.split(" ", 2);
+        if (parts.length < 2 || !offered().contains(parts[0])) {
+            throw refusal(
+                    ErrorCode.AUTHENTICATION,
+                    "the broker accepts only the authentication mechanisms " + offered()
+                            + " on this connection; use one of them, or see security.mechanisms (PLAIN needs TLS or loopback)");
+        }
+        if (parts[0].equals(Mechanism.PLAIN.toString())) check(parts[1], parts[0]);
+        else new Scram().challenge(parts[1]);
+    }
+
+    private void check(String password, String how) {
+        CompletableFuture<Boolean> decision =
+                authenticator.authenticate(caller.user(), password).toCompletableFuture();
+        decision.whenComplete((isRight, failure) -> connection.execute(() -> checked(password, isRight, failure, how)));
+        if (!decision.isDone()) connection.whenClosed(() -> decision.cancel(false));
+    }
+
+    private void checked(String password, Boolean isRight, Throwable failure, String how) {
+        boolean isUnanswered = failure != null || !connection.isLoggingIn();
+        if (isUnanswered && !Boolean.TRUE.equals(isRight) && isCounted())
+            logins.wrongPasswords().unanswered(caller, password, System.nanoTime());
+        if (!connection.isLoggingIn()) return;
+        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (reason instanceof RejectedExecutionException) throw refusal(ErrorCode.LIMIT_REACHED, reason.getMessage());
+        if (failure != null)
+            throw refusal(ErrorCode.INTERNAL, "the broker could not check the password; its log says why");
+        require(Boolean.TRUE.equals(isRight));
+        accept(how);
+    }
+
+    private void require(boolean isRight) {
+        if (isCounted() && !logins.wrongPasswords().mayTell(caller, isRight, System.nanoTime()))
+            throw refusal(ErrorCode.LIMIT_REACHED, WrongPasswords.TOO_MANY);
+        if (!isRight) throw refusal(ErrorCode.AUTHENTICATION, whyNot());
+    }
+
+    /**
+     * Whether wrong passwords count. All programs of this machine share its address, and one with an old password must not lock
+     * the others out; but where the machine is not trusted, a proxy for strangers may be among them.
+     */
+    private boolean isCounted() {
+        if (caller.user().isEmpty()) return false;
+        if (!origin.isLocal()) return true;
+        Access access = authenticator.access();
+        if (caller.user().equals(Caller.OWNER) || access == Access.UNRESTRICTED) return false;
+        return access.rules().role(Role.LOOPBACK).grants().isEmpty();
+    }
+
+    private String whyNot() {
+        if (!caller.user().isEmpty())
+            return caller.who()
+                    + " failed authentication: invalid user name or password; check both, or have a new password"
+                    + " set with `larchmq user add`";
+        if (origin.certificate() == null)
+            return "authentication is required: anonymous access is disabled; give a user and a password";
+        return "authentication failed: the client certificate maps to no user; give a user and a password,"
+                + " or check tls.userFromSubject and `larchmq user list`";
+    }
+
+    private void accept(String how) {
+        authenticator.access().audit().record(AuditEvent.ok(caller, AuditEvent.LOGIN, "", how));
+        accepted.accept(caller);
+    }
+
+    private ProtocolException refusal(ErrorCode code, String why) {
+        authenticator.access().audit().record(AuditEvent.refused(caller, AuditEvent.LOGIN, "", why.split(";")[0]));
+        return new ProtocolException(code, why);
+    }
+
+    /** The SCRAM exchange. A class of its own, so that a broker without users loads nothing of it. */
+    private final class Scram {
+        private final ScramVerifier verifier = authenticator.verifierOf(caller.user());
+        private final ScramServer server = new ScramServer(caller.user(), verifier);
+
+        void challenge(String clientFirst) {
+            try {
+                challenger.challenge(server.challenge(clientFirst), this::finish);
+            } catch (ScramException e) {
+                throw broken(e);
+            }
+        }
+
+        private void finish(String clientFinal) {
+            try {
+                Optional<String> signature = server.finish(clientFinal);
+                boolean isCurrent =
+                        authenticator.verifierOf(caller.user()).text().equals(verifier.text());
+                require(signature.isPresent() && isCurrent);
+                challenger.challenge(signature.orElseThrow(), null);
+                accept(ScramVerifier.MECHANISM);
+            } catch (ScramException e) {
+                throw broken(e);
+            }
+        }
+
+        private ProtocolException broken(ScramException e) {
+            return refusal(
+                    ErrorCode.AUTHENTICATION,
+                    "SCRAM authentication failed, because " + e.getMessage() + "; use a client that follows RFC 7677");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.larchmq.protocol.edge;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Names the protocol of a client that has connected to the wrong port. */
+@NullMarked
+public final class ProtocolDetector {
+    public static final String HTTP = "an HTTP request";
+    /** How many bytes {@link #describe} needs. */
+    public static final int PREFIX_BYTES = 8;
+
+    private static final int TLS_HANDSHAKE_VERSION_3 = 0x1603;
+
+    private ProtocolDetector() {}
+
+    public static boolean isTls(int firstFourBytes) {
+        return firstFourBytes >>> 16 == TLS_HANDSHAKE_VERSION_3;
+    }
+
+    /** Recognizes the protocols that start with a fixed text. */
+    public static @Nullable String byPrefix(int firstFourBytes) {
+        return switch (text(firstFourBytes)) {
+            case "GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "TRAC" -> HTTP;
+            case "CONN" -> "an HTTP or STOMP request";
+            case "PRI " -> "an HTTP/2 connection";
+            case "AMQP" -> "an AMQP connection";
+            case "STOM" -> "a STOMP connection";
+            case "SSH-" -> "an SSH connection";
+            case "PROX" -> "a PROXY header of a load balancer";
+            default -> null;
+        };
+    }
+
+    public static String describe(long firstEightBytes) {
+        int first = (int) (firstEightBytes >>> 32);
+        String second = text((int) firstEightBytes);
+        if (isTls(first)) return "a TLS handshake";
+        if (text(first).equals("AMQP") && second.contains("\t")) return "an AMQP 0-9-1 (RabbitMQ) connection";
+        if (second.endsWith("LRC")) return "the LarchMQ Java client";
+        if (second.endsWith("Act")) return "an OpenWire connection";
+        if (second.contains("MQT")) return "an MQTT connection";
+        return requireNonNullElse(byPrefix(first), "an unknown protocol");
+    }
+
+    private static String text(int bytes) {
+        return new String(ByteBuffer.allocate(4).putInt(bytes).array(), StandardCharsets.ISO_8859_1);
+    }
+}

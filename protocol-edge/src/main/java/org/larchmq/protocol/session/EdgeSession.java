@@ -1,0 +1,208 @@
+package org.larchmq.protocol.session;
+
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.OwnClientIds;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.HalfCheck;
+import org.larchmq.broker.session.Login;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.Names;
+import org.larchmq.protocol.edge.ClientIdClaim;
+import org.larchmq.protocol.edge.Endpoint;
+import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.message.MessageBuilder;
+import org.larchmq.wire.Protocol;
+
+/**
+ * A broker session for a client of another protocol.
+ *
+ * <p>A {@code done} callback runs once, never within the call, with {@link Answer.Refused} on failure. It may use the session
+ * freely, and what it writes is flushed. No callback runs after the session has ended.
+ */
+@NullMarked
+public final class EdgeSession {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final BrokerChannel channel;
+    private final Access access;
+    private final DestinationHandles destinations;
+    private final SendQueue sends;
+    private final ClientIdClaim clientId = new ClientIdClaim();
+    private final long producerId = RANDOM.nextLong();
+    private long lastSequence;
+    private long lastTransactionId;
+
+    /** @throws ProtocolException if the user's limits allow no further connection */
+    public EdgeSession(SessionHost host, Endpoint endpoint, BrokerDoor door, Caller caller, String product) {
+        // quotas tell sessions apart by the identity of their Caller
+        Caller own = new Caller(caller.user(), caller.address(), caller.via(), caller.isLoopback());
+        String ownName = UUID.randomUUID().toString().replace("-", "");
+        this.channel = new BrokerChannel(host, endpoint, door, new Login(own, "", ownName, host.toString()));
+        this.access = endpoint.logins().authenticator().access();
+        this.destinations = new DestinationHandles(channel);
+        this.sends = new SendQueue(channel, destinations);
+        channel.client().product(product);
+        channel.client().protocol(host.protocol());
+    }
+
+    /** @throws ProtocolException INVALID_CLIENT_ID if the id is malformed, in use or another user's */
+    public void claimClientId(String id) {
+        if (!id.isEmpty() && id.equals(clientId.id())) return;
+        OwnClientIds.check(access, channel.client().caller(), Names.checkClientId(id));
+        clientId.take(channel.door().clientIds(), id);
+        channel.client().clientId(id);
+    }
+
+    public int maxMessageBytes() {
+        return channel.door().maxMessageBytes();
+    }
+
+    /** The broker's clock, which decides about delivery times and expiration. */
+    public long timeMillis() {
+        return channel.door().timeMillis();
+    }
+
+    // ---- destinations
+
+    /** Opens a destination for sending, and answers {@link Answer.Opened}. A temporary kind without a name creates one. */
+    public void open(Address address, Consumer<Answer> done) {
+        destinations.open(address, done);
+    }
+
+    /** Closes a destination's handle, which would block its deletion. A later send opens it again. */
+    public void release(Address address) {
+        destinations.release(address);
+    }
+
+    public void delete(Address address, Consumer<Answer> done) {
+        destinations.delete(address, done);
+    }
+
+    // ---- sending
+
+    /** Sends a message of any size, in order with the session's other sends. The body is copied. */
+    public MessageId send(
+            Address to,
+            MessageBuilder message,
+            ByteBuffer body,
+            @Nullable EdgeTransaction transaction,
+            Consumer<Answer> done) {
+        if (body.remaining() > Protocol.LARGE_MESSAGE_BYTES) {
+            Upload upload = upload();
+            upload.write(body);
+            return send(to, message, upload, transaction, done);
+        }
+        MessageId id = nextMessageId();
+        sends.add(to, () -> message.encode(producerId, id.sequence(), body), null, transaction, done);
+        return id;
+    }
+
+    /** Starts a body that arrives in pieces. It must be sent or aborted. */
+    public Upload upload() {
+        return sends.newUpload();
+    }
+
+    /** Sends a message whose body was written to an upload. */
+    public MessageId send(
+            Address to,
+            MessageBuilder message,
+            Upload body,
+            @Nullable EdgeTransaction transaction,
+            Consumer<Answer> done) {
+        ByteBuffer small = body.takeIfSmall();
+        if (small != null) return send(to, message, small, transaction, done);
+        MessageId id = nextMessageId();
+        sends.add(to, () -> message.encodeHead(producerId, id.sequence(), body.finish()), body, transaction, done);
+        return id;
+    }
+
+    /** Allocates the id of a message that the caller encodes itself, for a {@link #request}. */
+    public MessageId nextMessageId() {
+        return new MessageId(producerId, ++lastSequence);
+    }
+
+    public EdgeTransaction begin() {
+        return new EdgeTransaction(channel, ++lastTransactionId);
+    }
+
+    // ---- receiving
+
+    /** Opens a consumer without credit. After a refusal it is closed. */
+    public EdgeConsumer consume(
+            ConsumerRequest.Source source,
+            ConsumerRequest.Terms terms,
+            ConsumerRequest.Handling handling,
+            EdgeConsumer.Listener listener,
+            Consumer<Answer> done) {
+        EdgeConsumer consumer = new EdgeConsumer(channel, false, listener);
+        var request = new ConsumerRequest(
+                consumer.id(), source, terms, handling, new ConsumerRequest.Credit(0, 0), false, false);
+        consumer.open((broker, requestId) -> broker.consume(requestId, request), done);
+        return consumer;
+    }
+
+    /** Like {@link #consume}, but the messages stay in their queue and need no settlement. */
+    public EdgeConsumer browse(ConsumerRequest.Source source, EdgeConsumer.Listener listener, Consumer<Answer> done) {
+        EdgeConsumer browser = new EdgeConsumer(channel, true, listener);
+        browser.open((broker, requestId) -> broker.openBrowser(requestId, browser.id(), source), done);
+        return browser;
+    }
+
+    /** Answers when all acknowledgements so far are durable. */
+    public void sync(Consumer<Answer> done) {
+        request((broker, requestId) -> broker.acknowledge(requestId, new Deliveries()), done);
+    }
+
+    // ---- the rest
+
+    /** Makes any other request. The function gets the request id, and must do nothing but call the broker. */
+    public void request(ObjIntConsumer<BrokerSession> request, Consumer<Answer> done) {
+        channel.request(request, done);
+    }
+
+    /** Receives check-backs; their messages are copies. */
+    public void onHalfCheck(Consumer<HalfCheck> listener) {
+        channel.onHalfCheck(listener);
+    }
+
+    /** Runs a task once, when the connection is writable again. */
+    public void whenWritable(Runnable task) {
+        channel.whenWritable(task);
+    }
+
+    /** For the host: output has left. */
+    public void writable() {
+        channel.writable();
+    }
+
+    /** For the host: a batch of frames was handled. */
+    public void readComplete() {
+        channel.submitAcknowledgements();
+    }
+
+    /**
+     * For the host: rolls back open transactions and requeues unsettled messages.
+     *
+     * @param isLost whether the client has vanished. Each consumer's oldest unsettled delivery then counts as a failed attempt,
+     *     so that a message which kills its consumer is dead-lettered in the end.
+     */
+    public void end(boolean isLost) {
+        for (EdgeConsumer consumer : List.copyOf(channel.consumers().values())) consumer.sessionEnded(isLost);
+        sends.discard();
+        channel.end();
+        clientId.end();
+    }
+}

@@ -1,0 +1,31 @@
+package org.larchmq.protocol.edge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
+import org.larchmq.message.ErrorCode;
+import org.slf4j.LoggerFactory;
+
+class RefusalsTest {
+    @Test
+    void aReasonThatQuotesAStrangerIsCut() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+        ListAppender<ILoggingEvent> said = new ListAppender<>();
+        var peer = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        said.start();
+        logger.addAppender(said);
+        try {
+            new Refusals().report(peer, ErrorCode.PROTOCOL, "Illegal server name " + "x".repeat(30_000));
+        } finally {
+            logger.detachAppender(said);
+        }
+        assertThat(said.list).hasSize(1);
+        String line = said.list.get(0).getFormattedMessage();
+        assertThat(line).contains("Illegal server name").endsWith("x...").hasSizeLessThan(1_000);
+    }
+}
