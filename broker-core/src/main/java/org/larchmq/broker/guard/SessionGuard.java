@@ -12,12 +12,14 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 
@@ -267,6 +269,7 @@ public final class SessionGuard {
         private List<Backlog> backlogs = List.of(); // of the destination and its matching patterns, if they have limits
         private long mostSessions; // 0 without a limit
         private boolean isFree;
+        private long timeToLiveMillis;
 
         private SendPermit(Destination destination, boolean isOwn) {
             this.destination = destination;
@@ -277,11 +280,20 @@ public final class SessionGuard {
             return destination;
         }
 
-        /** Counts a message against the limits. Returns why it is refused; null when it is taken. */
+        /** Applies the limits and the default time to live to a message. Returns why it is refused; null when it is taken. */
         public Answer.Refused admit(MessageRef message) {
             if (rulesSeen != access.rules() || settingsSeen != settings.changes() || patternsSeen != patterns.version())
                 renew();
+            if (timeToLiveMillis != DestinationSettings.NO_LIMIT && message.expirationMillis() == 0)
+                setExpiration(message);
             return isFree ? null : check(message);
+        }
+
+        /** Counts from the delivery time, so that a scheduled message cannot expire before it is due. */
+        private void setExpiration(MessageRef message) {
+            long start = Math.max(shard.clock().currentTimeMillis(), message.deliveryTimeMillis());
+            long expiration = start + Math.min(timeToLiveMillis, Long.MAX_VALUE - start);
+            message.buffer().putLong(message.at() + MessageLayout.EXPIRATION, expiration);
         }
 
         private void renew() {
@@ -290,6 +302,7 @@ public final class SessionGuard {
             isAllowed = isOwn || allows(Permission.SEND, destination.kind(), destination.name());
             patternsSeen = patterns.version();
             backlogs = room.backlogs.filledBy(destination);
+            timeToLiveMillis = room.policy.timeToLiveMillis(destination);
             mostSessions = account.limit(UserLimit.SESSIONS);
             isFree = isAllowed && backlogs.isEmpty() && !account.hasRate() && mostSessions == 0;
         }

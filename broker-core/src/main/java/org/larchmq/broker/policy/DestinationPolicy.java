@@ -139,6 +139,13 @@ public final class DestinationPolicy {
         else DestinationRules.parse(Map.of(pattern, texts)).values().forEach(runTimeRules::put);
     }
 
+    /** The default time to live; {@link DestinationSettings#NO_LIMIT} for none. Caches nothing while no destination has one. */
+    public long timeToLiveMillis(Destination destination) {
+        return isSet(DestinationSettings.TIME_TO_LIVE)
+                ? of(destination, DestinationSettings.TIME_TO_LIVE)
+                : DestinationSettings.NO_LIMIT;
+    }
+
     /** Whether a destination is paused. Asked for each turn of delivery, so it looks nothing up while nothing is paused. */
     public boolean isPaused(Destination destination) {
         catchUp();

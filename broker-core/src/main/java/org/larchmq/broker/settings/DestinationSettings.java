@@ -85,6 +85,13 @@ public final class DestinationSettings {
             "Queue for expired messages; none: they are discarded.",
             text -> text.equals("none") ? Optional.empty() : Optional.of(queueName(text))));
 
+    public static final DestinationSetting<Long> TIME_TO_LIVE = add(new DestinationSetting<>(
+            "expiry.timeToLive",
+            "none",
+            "Time to live of messages that are sent without one, for example 14d. In a queue it also applies to dead"
+                    + " letters and moved messages, from their arrival.",
+            text -> text.equals("none") ? NO_LIMIT : positive(Units.durationMillis(text))));
+
     public static final DestinationSetting<Long> LIMIT_MESSAGES = add(new DestinationSetting<>(
             "limit.messages",
             "none",

@@ -37,6 +37,7 @@ import org.larchmq.broker.retention.RetentionQuota;
 import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.schedule.ExpirySweep;
+import org.larchmq.broker.schedule.ForwardedExpiry;
 import org.larchmq.broker.schedule.RedeliveryTimer;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Admission;
@@ -62,6 +63,7 @@ import org.larchmq.broker.upkeep.GivenUpMessages;
 import org.larchmq.broker.upkeep.IdleHolders;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.broker.upkeep.Relocation;
+import org.larchmq.broker.upkeep.RelocationThrottle;
 import org.larchmq.store.log.CommitLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +86,7 @@ public final class Shard {
     private final OwedWork owed;
     private final DelayedDelivery delayed;
     private final ExpirySweep expiry;
+    private final ForwardedExpiry forwardedExpiry;
     private final Halves halves;
     private final Timings timings;
     private final Supplier<Administrator> administration;
@@ -112,8 +115,12 @@ public final class Shard {
         state.inventory().beginCounting();
         this.destinationPolicy = new DestinationPolicy(settings.destinations(), state.settings());
         Destinations destinations = new Destinations(settings, state, store.journal());
-        SendBrake brake =
-                new SendBrake(log::spacePressure, settings.network().sendWindowBytes(), around.loop(), around.clock());
+        RelocationThrottle throttle = new RelocationThrottle(around.clock());
+        SendBrake brake = new SendBrake(
+                () -> Math.max(log.spacePressure(), throttle.pressure()),
+                settings.network().sendWindowBytes(),
+                around.loop(),
+                around.clock());
         CommitLedger ledger = new CommitLedger(policy, state.uncommittedRows(), brake);
         RedeliveryPolicy redelivery = new RedeliveryPolicy(destinationPolicy, destinations);
         this.dispatcher = new Dispatcher(state, store.journal(), log, ledger, around.clock(), redelivery);
@@ -129,7 +136,7 @@ public final class Shard {
         this.retentionQuota = new RetentionQuota(settings.store().retention(), around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, retentionQuota);
         destinations.onCreated(retention::applyTo);
-        Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), checkpointer::takeSoon);
+        Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
         checkpointer.onSegmentsDeleted(() -> {
             retention.checkpointed();
             relocation.start();
@@ -137,6 +144,7 @@ public final class Shard {
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
         this.delayed = new DelayedDelivery(core);
         this.expiry = new ExpirySweep(core, dispatcher);
+        this.forwardedExpiry = new ForwardedExpiry(core, destinationPolicy, dispatcher);
         new RedeliveryTimer(core, dispatcher);
 
         Admission admission = new Admission(
@@ -150,7 +158,10 @@ public final class Shard {
         this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
         rooms.settings().onChange(backlogs::settingsChanged);
-        rooms.settings().onChangeOf(retention::settingChanged);
+        rooms.settings().onChangeOf(name -> {
+            retention.settingChanged(name);
+            forwardedExpiry.schedule();
+        });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
@@ -184,7 +195,7 @@ public final class Shard {
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
-        Guard guard = new Guard(core, settings.authenticator().access(), backlogs);
+        Guard guard = new Guard(core, settings.authenticator().access(), backlogs, destinationPolicy);
         return new Rooms(
                 core,
                 guard,
@@ -206,6 +217,7 @@ public final class Shard {
         delayed.start();
         halves.begin();
         expiry.begin();
+        forwardedExpiry.schedule();
         backlogs.begin();
         for (String rule : destinationPolicy.ineffectiveRules())
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * seventh of the unsettled part, a byte is moved for each that others write, unless a replica is catching up. When it is larger
  * than a segment and three quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for
  * three that it frees.
- * So the log has at most twice the unsettled bytes and a few segments, as long as moving keeps up with the senders.
+ * So the log has at most twice the unsettled bytes and a few segments.
+ * {@link RelocationThrottle} slows producers that outrun it.
  */
 public final class Relocation {
     private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -62,6 +63,7 @@ public final class Relocation {
     private final LongSupplier clockMillis;
     private final Runnable checkpointSoon;
     private final RelocationPace pace;
+    private final RelocationThrottle throttle;
     private final MessageCopies copies;
     private final Row row = new Row();
     private Iterator<Destination> destinations = Collections.emptyIterator();
@@ -77,6 +79,7 @@ public final class Relocation {
 
     private long end;
     private long movedInRun;
+    private long movedFromSegment;
     private long copiedBefore;
     private long nextPlace;
     /** Whether the lane at hand was moved, and rows of it that nobody waits for are given up. */
@@ -89,7 +92,12 @@ public final class Relocation {
     private long againAtMillis = Long.MIN_VALUE;
 
     /** @param checkpointSoon what has a checkpoint taken before its time: only that frees what was emptied */
-    public Relocation(Foundation shard, Dispatcher dispatcher, CommitLogSettings settings, Runnable checkpointSoon) {
+    public Relocation(
+            Foundation shard,
+            Dispatcher dispatcher,
+            CommitLogSettings settings,
+            RelocationThrottle throttle,
+            Runnable checkpointSoon) {
         this.log = shard.log();
         this.state = shard.state();
         this.outcomes = state.outcomes();
@@ -97,6 +105,7 @@ public final class Relocation {
         this.cycle = shard.cycle();
         this.steps = new CopySteps(shard.loop(), log, cycle);
         this.checkpointSoon = checkpointSoon;
+        this.throttle = throttle;
         this.clockMillis = () -> TimeUnit.NANOSECONDS.toMillis(shard.clock().nanoTime());
         this.pace = new RelocationPace(log, settings, clockMillis);
         this.copies = new MessageCopies(shard, dispatcher);
@@ -106,8 +115,10 @@ public final class Relocation {
     public void start() {
         if (running) return;
         pace.noteGrowth();
-        if (isPutOff() || !pace.isStuck(from)) return;
-        if (pace.size(log.startOffset()) <= pace.segments(1)) return;
+        if (isPutOff() || !pace.isStuck(from) || pace.size(log.startOffset()) <= pace.segments(1)) {
+            throttle.release();
+            return;
+        }
         running = true;
         movedInRun = 0;
         copiedBefore = copies.messages();
@@ -139,6 +150,7 @@ public final class Relocation {
 
     private void count(SpaceCount counting, Runnable then) {
         next(() -> {
+            updateThrottle(0); // counting millions of messages takes many steps
             if (counting.step(ROWS_PER_STEP)) then.run();
             else count(counting, then);
         });
@@ -152,11 +164,15 @@ public final class Relocation {
         end = log.segmentEnd(from);
         boolean isWorthIt = pace.isWorthIt(from, movedInRun) && pace.size(end) >= pace.segments(1);
         if (!isWorthIt || state.oldestImmovable() < end) {
+            boolean resumesAfterCheckpoint = movedInRun >= pace.segments(1);
+            if (resumesAfterCheckpoint) updateThrottle(0);
+            else throttle.release();
             finish();
             if (pace.isCountBehind()) lookAgainLater();
             return;
         }
         if (pace.isFullWithRoomForAll(from)) includeLargeMessages();
+        movedFromSegment = 0;
         steps.hurry(pace.isLate(from));
         lanes.clear();
         delayed.clear();
@@ -205,6 +221,7 @@ public final class Relocation {
     }
 
     private void giveUp() {
+        throttle.release();
         againAtLogEnd = log.endOffset() + pace.segments(1);
         againAtMillis = clockMillis.getAsLong() + AGAIN_WHEN_FULL_MILLIS;
         finish();
@@ -237,14 +254,17 @@ public final class Relocation {
         long began = log.endOffset();
         looksLeft = ROWS_PER_STEP;
         long messagesBefore = copies.messages();
+        int maxMoves = pace.isLate(from) ? ROWS_PER_STEP : MOVES_PER_STEP;
         boolean more = true;
         while (more && log.endOffset() - began < BYTES_PER_STEP && looksLeft-- > 0) {
-            if (copies.messages() - messagesBefore >= MOVES_PER_STEP) break;
+            if (copies.messages() - messagesBefore >= maxMoves) break;
             more = moveNext();
         }
         long moved = log.endOffset() - began;
         movedInRun += moved;
         pace.moved(moved);
+        movedFromSegment += moved;
+        updateThrottle(movedFromSegment);
         cycle.schedule();
         if (more) {
             next(this::move);
@@ -252,6 +272,13 @@ public final class Relocation {
         }
         from = end;
         countOr(this::decide);
+    }
+
+    /** Leaves out emptied segments that a replica still needs, and the originals of the current segment's copies. */
+    private void updateThrottle(long duplicatedBytes) {
+        if (pace.isQuick()) throttle.release();
+        else
+            throttle.update(pace.excessBytes(Math.max(from, checkpointAskedFor)) - duplicatedBytes, pace.marginBytes());
     }
 
     /** False when nothing of the segment is left. */

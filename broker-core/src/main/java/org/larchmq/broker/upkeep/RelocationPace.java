@@ -30,6 +30,8 @@ final class RelocationPace {
     /** Of that room, what an urgent copy leaves for acknowledgements. */
     private static final int PART_LEFT_OF_RESERVE = 4;
 
+    private static final long QUICK_BYTES = 4 << 20;
+
     private final CommitLog log;
     private final CommitLogSettings settings;
     private final LongSupplier clockMillis;
@@ -99,6 +101,11 @@ final class RelocationPace {
     }
 
     // ---- how much is unsettled
+
+    /** Whether so little was counted as unsettled that moving it takes only a few steps. */
+    boolean isQuick() {
+        return unsettledBytes < QUICK_BYTES;
+    }
 
     /** Whether the last count still says how much is unsettled. */
     boolean isCounted(long from) {
@@ -184,8 +191,17 @@ final class RelocationPace {
 
     /** Whether the log is so near its bound, or the disk so full, that the copies go before the senders. */
     boolean isLate(long from) {
-        double mostSettled = LATE_SHARE * unsettledBytes + LATE_SEGMENTS * segments(1);
-        return size(from) - unsettledBytes > mostSettled || log.spacePressure() > 0;
+        return excessBytes(from) > 0 || log.spacePressure() > 0;
+    }
+
+    /** The settled bytes from an offset on, less those at which relocation is late. */
+    long excessBytes(long from) {
+        return size(from) - unsettledBytes - (long) (LATE_SHARE * unsettledBytes + LATE_SEGMENTS * segments(1));
+    }
+
+    /** How far {@link #excessBytes} may grow within the log's bound. */
+    long marginBytes() {
+        return (long) ((1 - LATE_SHARE) * unsettledBytes) + segments(1) / 2;
     }
 
     private boolean isUrgent(long from) {

@@ -11,6 +11,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,17 @@ class ReplayOperationsTest {
                         .isEqualTo(1);
             }
         }
+    }
+
+    @Test
+    void consumerSeesTheDefaultTimeToLive() throws Exception {
+        run("destination set orders expiry.timeToLive 1d");
+        shop.send("orders", 1);
+        Message message =
+                shop.context.createConsumer(shop.context.createQueue("orders")).receive(60_000);
+        assertThat(Duration.ofMillis(message.getJMSExpiration() - message.getJMSTimestamp())
+                        .toHours())
+                .isEqualTo(24);
     }
 
     @Test

@@ -137,6 +137,7 @@ public final class ConsumeQueueStore implements AutoCloseable {
      * @throws StoreException IO_ERROR
      */
     public void checkpointBegun() {
+        pages.writeBack();
         waiting.checkpointBegun();
         allocator.checkpointBegun();
     }
@@ -155,6 +156,7 @@ public final class ConsumeQueueStore implements AutoCloseable {
     /** Removes every page, before a rebuild from the log. Queues made before must not be used any more. */
     public void discardAll() {
         files.deleteAll();
+        pages.discardUpdate();
         waiting.clear();
         allocator.clear();
         cache.clear();

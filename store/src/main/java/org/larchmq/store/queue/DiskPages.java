@@ -9,12 +9,20 @@ import org.larchmq.store.io.StoreException;
  * the log already, so a full disk is no failure here: pages without room wait in memory, see {@link WaitingPages}.
  */
 final class DiskPages implements Pages {
+    private static final int NO_PAGE = -1;
+
     private final PageFiles files;
     private final PageAllocator allocator;
     private final PageCache cache;
     private final WaitingPages waiting;
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(PageFormat.PAGE_BYTES);
     private PageCache.Frame last;
+
+    /** The page that was updated last. Relocation updates row after row, so it is written back once, not per row. */
+    private final ByteBuffer updated = ByteBuffer.allocateDirect(PageFormat.PAGE_BYTES);
+
+    private int updatedId = NO_PAGE;
+    private boolean isDirty;
 
     DiskPages(PageFiles files, PageAllocator allocator, PageCache cache, WaitingPages waiting) {
         this.files = files;
@@ -46,6 +54,12 @@ final class DiskPages implements Pages {
 
     @Override
     public int update(long queueId, int pageId, long firstQueueOffset, int rowIndex, long newPhysicalOffset) {
+        if (pageId == updatedId) {
+            updated.putLong(PageFormat.ROWS + rowIndex * PageFormat.ROW_BYTES, newPhysicalOffset);
+            isDirty = true;
+            return pageId;
+        }
+        writeBack();
         ByteBuffer page = page(queueId, pageId, firstQueueOffset); // may use scratch
         scratch.clear().put(page.duplicate().clear()).clear();
         scratch.putLong(PageFormat.ROWS + rowIndex * PageFormat.ROW_BYTES, newPhysicalOffset);
@@ -54,8 +68,25 @@ final class DiskPages implements Pages {
         waiting.writeOrKeep(target, scratch);
         cache.remove(target);
         if (target != pageId) free(pageId);
-        cache.add(target).memory.clear().put(scratch.clear()).clear(); // the next row of it is about to move, too
+        updated.clear().put(scratch.clear()).clear();
+        updatedId = target;
         return target;
+    }
+
+    /** Writes the page that was updated last. Must precede a checkpoint, after which that page may not change in place. */
+    void writeBack() {
+        if (updatedId == NO_PAGE) return;
+        if (isDirty) {
+            PageFormat.seal(updated);
+            waiting.writeOrKeep(updatedId, updated);
+        }
+        cache.add(updatedId).memory.clear().put(updated.clear()).clear();
+        discardUpdate();
+    }
+
+    void discardUpdate() {
+        updatedId = NO_PAGE;
+        isDirty = false;
     }
 
     @Override
@@ -70,6 +101,7 @@ final class DiskPages implements Pages {
 
     @Override
     public void free(int pageId) {
+        if (pageId == updatedId) discardUpdate();
         cache.remove(pageId);
         waiting.remove(pageId);
         allocator.free(pageId);
@@ -101,6 +133,7 @@ final class DiskPages implements Pages {
 
     /** Returns a checked page, to be read by absolute index and until the next call only. */
     ByteBuffer page(long queueId, int pageId, long firstQueueOffset) {
+        if (pageId == updatedId) return updated;
         PageCache.Frame frame = last;
         if (frame != null && frame.pageId == pageId) return frame.memory;
         ByteBuffer kept = waiting.get(pageId);

@@ -1,0 +1,63 @@
+package org.larchmq.broker.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.shard.Worker;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.message.BranchId;
+
+class DefaultTimeToLiveTest extends RetainedOrders {
+    @Test
+    void appliesToEveryKindOfSendWithoutAnExpiration() {
+        send(message());
+        set("expiry.timeToLive", "1min");
+        set("expiry.queue", "expired");
+        send(
+                message(),
+                message().persistent(false),
+                message().expiresAfter(600_000),
+                message().dueAfter(120_000));
+        int id = orders().id();
+        producer.sendLarge(0, id, message().bodyBytes(300_000).encode(6, 0), code -> {});
+        succeed(then -> producer.commit(1, List.of(id), List.of(message().encode(7, 0)), then));
+        BranchId branch = new BranchId(1, new byte[1], new byte[0]);
+        succeed(then -> producer.startBranch(branch, false, 2, 0, then));
+        succeed(then ->
+                producer.endBranch(branch, false, List.of(id), List.of(message().encode(8, 0)), then));
+        succeed(then -> producer.commitBranch(branch, true, then));
+
+        pass(150_000);
+        assertThat(numbersIn("expired")).containsExactlyInAnyOrder(2, 3, 6, 7, 8);
+        assertThat(numbersIn("orders")).containsExactly(1, 4, 5);
+        pass(40_000);
+        assertThat(numbersIn("orders")).containsExactly(1, 4);
+    }
+
+    @Test
+    void boundsADeadLetterQueueFromArrivalAndSparesUnacknowledgedMessages() {
+        set("redelivery.maxDeliveries", 1);
+        send(601, message().expiresAfter(7_200_000));
+        Worker early = worker(600);
+        early.rollBack();
+        pass(3_000_000);
+        worker(1).rollBack();
+        relocateAll();
+        Worker holder = workerOf("DLQ", 1, "");
+        admin("destination set queue://DLQ\texpiry.timeToLive\t1h");
+        Destination deadLetters = broker.shard.state().find(false, "DLQ");
+        pass(60_000);
+        assertThat(deadLetters.unsettledMessages()).isEqualTo(601);
+
+        pass(600_000);
+        assertThat(deadLetters.counted(Traffic.Event.EXPIRED)).isEqualTo(599);
+        holder.disconnect();
+        pass(20_000);
+        assertThat(numbersIn("DLQ")).containsExactly(601);
+        losePower();
+        pass(3_600_000);
+        assertThat(numbersIn("DLQ")).isEmpty();
+    }
+}
