@@ -20,7 +20,6 @@ import org.larchmq.broker.loop.Earnings;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.Selectors;
 import org.larchmq.broker.state.Destination;
-import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DeliveryProperties;
@@ -124,9 +123,6 @@ public final class Dispatcher implements DeliveryTurn {
         forget(feed(subscription));
         Feed feed = feed(subscription);
         feed.handOver().filterAllInMemory();
-        for (Lane lane : subscription.destination().lanes()) {
-            new Redeliveries(this).recovered(subscription, lane.priority());
-        }
         feed.collectNews();
         feed.returnsOwed();
         whenCommitted(feed::returnsDone);

@@ -323,7 +323,7 @@ public final class Redeliveries {
         }
     }
 
-    void recovered(Subscription subscription, int priority) {
+    private void recovered(Subscription subscription, int priority) {
         long now = dispatcher.clock().currentTimeMillis();
         subscription.logged(priority).backOffs().forEach((offset, readyAt) -> {
             if (readyAt <= now) return;

@@ -467,7 +467,7 @@ public record BrokerSettings(
         }
     }
 
-    private static void inRange(String name, long value, long lowest, long highest) {
+    static void inRange(String name, long value, long lowest, long highest) {
         if (value < lowest || value > highest) {
             throw new IllegalArgumentException(name + " must be from " + lowest + " to " + highest + ", is " + value);
         }

@@ -17,9 +17,7 @@ public record RetentionLimits(long maxBytes, long maxMessages) {
             new RetentionLimits(0, Math.min(50_000_000, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE));
 
     public RetentionLimits {
-        if (maxBytes < 0) throw new IllegalArgumentException("store.retentionMax must not be negative");
-        if (maxMessages < 1) {
-            throw new IllegalArgumentException("store.retentionMaxMessages must be at least 1, is " + maxMessages);
-        }
+        BrokerSettings.inRange("store.retentionMax", maxBytes, 0, 1L << 50);
+        BrokerSettings.inRange("store.retentionMaxMessages", maxMessages, 1, 1_000_000_000);
     }
 }

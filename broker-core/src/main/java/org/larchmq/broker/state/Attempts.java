@@ -48,16 +48,10 @@ final class Attempts {
         });
     }
 
-    /** Resets the attempts of some messages; returns those of them that had any. */
-    OffsetSet reset(OffsetSet offsets) {
-        OffsetSet tried = new OffsetSet();
-        byCount.values().removeIf(set -> {
-            tried.addAll(set);
-            set.removeAll(offsets);
-            tried.removeAll(set);
-            return set.isEmpty();
-        });
-        return tried;
+    /** Forgets all attempts, and adds the messages that had any to a set. */
+    void drainTo(OffsetSet tried) {
+        byCount.values().forEach(tried::addAll);
+        byCount.clear();
     }
 
     void encode(ByteWriter out) {

@@ -97,7 +97,7 @@ public final class Cursor {
         return offsets;
     }
 
-    /** Makes messages unsettled, without attempts or delays. Those that were settled or tried count as redelivered. */
+    /** Makes messages unsettled. Those that were settled count as redelivered. */
     void rewind(OffsetSet offsets) {
         if (offsets.isEmpty()) return;
         long first = offsets.firstFrom(0);
@@ -108,8 +108,12 @@ public final class Cursor {
         maybeDelivered.addAll(settledAbove);
         settledAbove.removeAll(offsets);
         maybeDelivered.removeAll(settledAbove);
-        maybeDelivered.addAll(attempts.reset(offsets));
-        backOffs.forget(first, Long.MAX_VALUE - first); // only the oldest message of a group may have a delay
+    }
+
+    /** Forgets all attempts and redelivery delays. The messages still count as redelivered. */
+    void resetAttempts() {
+        attempts.drainTo(maybeDelivered);
+        backOffs.forget(0, Long.MAX_VALUE);
     }
 
     void returned(long from, long count, boolean counted) {

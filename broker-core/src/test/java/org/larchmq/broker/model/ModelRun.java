@@ -18,12 +18,15 @@ import org.larchmq.broker.model.ReferenceModel.Sub;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -42,6 +45,7 @@ import org.larchmq.store.io.SimulatedDisk;
 final class ModelRun {
     private static final long DAY = 86_400_000;
     private static final long DELAY = DAY / 2, TIME_TO_LIVE = DAY * 3 / 2, MAX_AGE = DAY * 23 / 8;
+    private static final long DEFAULT_TIME_TO_LIVE = DAY * 7 / 4, RETENTION = DAY * 21 / 4;
     private static final int DAYS_PER_WAIT = 4;
 
     private static final List<Filter> TAG_FILTERS = List.of(
@@ -111,6 +115,7 @@ final class ModelRun {
                 new Action(3, this::closeSession),
                 new Action(8, this::changeMessages),
                 new Action(4, this::changeSetting),
+                new Action(4, this::seek),
                 new Action(3, this::waitForDays),
                 new Action(1, this::crash));
     }
@@ -172,6 +177,8 @@ final class ModelRun {
         }
         if (oneIn(2)) dest.retryMillis = setMillis(dest, "redelivery.delays", DELAY);
         if (oneIn(3)) dest.maxAgeMillis = setMillis(dest, "limit.age", MAX_AGE);
+        if (oneIn(2)) dest.retentionMillis = setMillis(dest, "retention.time", RETENTION);
+        if (oneIn(4)) dest.timeToLiveMillis = setMillis(dest, "expiry.timeToLive", DEFAULT_TIME_TO_LIVE);
         dest.ordered = !maybeSet(5, dest, "ordering", "none");
         dest.parks = maybeSet(3, dest, "ordering.exhausted", "park");
         dest.dropsOldest = dest.isTopic && maybeSet(2, dest, "limit.whenFull", "drop-oldest");
@@ -294,7 +301,10 @@ final class ModelRun {
     }
 
     private void closeSession() {
-        Session session = pick(sessions);
+        close(pick(sessions));
+    }
+
+    private void close(Session session) {
         rollBack(session);
         log(session, "closes");
         session.client.disconnect();
@@ -436,6 +446,26 @@ final class ModelRun {
         return browsed;
     }
 
+    private void seek() {
+        Sub sub = pick(model.subs().filter(each -> each.durable).toList());
+        if (sub.dest.retentionMillis == 0) return;
+        sessions.stream().filter(session -> session.sub == sub).toList().forEach(this::close);
+        compareBacklogs();
+        long recently = model.nowMillis - DAY / 4;
+        long from = oneIn(2) && recently > destinationOf(sub.dest).retention().sinceMillis() ? recently : 0;
+        history.add("seek " + sub + " to " + from);
+        var request = new SeekRequest(
+                sub.dest.isTopic
+                        ? MessageSource.subscription(sub.dest.name, sub.name)
+                        : MessageSource.queue(sub.dest.name),
+                from == 0 ? new SeekRequest.Beginning() : new SeekRequest.AtTime(from),
+                false,
+                false);
+        broker.administer(admin -> admin.seek(request));
+        model.seek(sub, from);
+        open(sub);
+    }
+
     private void waitForDays() {
         sessions.forEach(this::rollBack);
         for (int day = 0; day < DAYS_PER_WAIT; day++) {
@@ -467,10 +497,20 @@ final class ModelRun {
                 .forEach(sub -> assertThat(backlogOf(sub))
                         .as("backlog of %s: %s", sub, sub.copies)
                         .isEqualTo(sub.copies.size()));
+        for (Dest dest : model.destinations.values()) {
+            if (dest.retentionMillis == 0) continue;
+            assertThat(destinationOf(dest).retention().messages())
+                    .as("retention of %s: %s", dest, dest.retention.copies)
+                    .isEqualTo(dest.retention.copies.size());
+        }
+    }
+
+    private Destination destinationOf(Dest dest) {
+        return Listings.find(broker.shard.state(), dest.isTopic, dest.name);
     }
 
     private long backlogOf(Sub sub) {
-        return Listings.find(broker.shard.state(), sub.dest.isTopic, sub.dest.name).subscriptions().stream()
+        return destinationOf(sub.dest).subscriptions().stream()
                 .filter(each -> each.terms().name().equals(sub.name))
                 .findFirst()
                 .orElseThrow()

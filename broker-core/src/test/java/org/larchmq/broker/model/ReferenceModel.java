@@ -1,6 +1,7 @@
 package org.larchmq.broker.model;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,12 @@ final class ReferenceModel {
         long retryMillis;
         long maxMessages = NONE;
         long maxAgeMillis = NONE;
+        long timeToLiveMillis = NONE;
+        /** 0 without retention. */
+        long retentionMillis;
+        /** Has the retained messages, and is not among the subscriptions. */
+        final Sub retention = new Sub(this, "retention", true, true, Filter.ALL);
+
         Dest deadLetterQueue;
         Dest expiryQueue;
 
@@ -124,6 +131,10 @@ final class ReferenceModel {
         String reason = "";
 
         int redriven;
+        /** Its retained original; null for none. */
+        Copy retained;
+
+        boolean wasDeadLettered;
 
         Copy(Msg msg, Sub sub) {
             this.msg = msg;
@@ -155,7 +166,8 @@ final class ReferenceModel {
     // ---- sending
 
     /** Returns false if a limit rejects the message. */
-    boolean send(Dest to, Msg msg) {
+    boolean send(Dest to, Msg sent) {
+        Msg msg = withDefaultExpiry(to, sent);
         if (subscribersOf(to).stream().anyMatch(sub -> selects(sub, msg) && rejectsSenders(sub))) return false;
         // a scheduled message counts against its topic, which inherits the limit of the pattern
         long delayed = scheduled.stream()
@@ -163,8 +175,15 @@ final class ReferenceModel {
                 .count();
         if (to.isPattern() && !to.dropsOldest && delayed >= to.maxMessages) return false;
         if (msg.dueMillis > nowMillis) scheduled.add(new Scheduled(msg, to, subscribersOf(to)));
-        else publish(msg, subscribersOf(to));
+        else publish(to, msg, subscribersOf(to));
         return true;
+    }
+
+    private Msg withDefaultExpiry(Dest to, Msg msg) {
+        if (msg.expiresMillis != NONE || to.timeToLiveMillis == NONE) return msg;
+        long expires = Math.max(nowMillis, msg.dueMillis) + to.timeToLiveMillis;
+        return new Msg(
+                msg.number, msg.sentTo, msg.tag, msg.group, msg.priority, msg.persistent, msg.dueMillis, expires);
     }
 
     private static boolean selects(Sub sub, Msg msg) {
@@ -186,9 +205,14 @@ final class ReferenceModel {
         return nowMillis - copy.arrivedMillis > copy.sub.dest.maxAgeMillis;
     }
 
-    private void publish(Msg msg, List<Sub> subscribers) {
+    private void publish(Dest to, Msg msg, List<Sub> subscribers) {
         rank++;
-        for (Sub sub : subscribers) if (selects(sub, msg)) append(msg, sub);
+        Copy retained = retains(to, msg) ? append(msg, to.retention) : null;
+        for (Sub sub : subscribers) if (selects(sub, msg)) append(msg, sub).retained = retained;
+    }
+
+    private static boolean retains(Dest dest, Msg msg) {
+        return dest.retentionMillis > 0 && msg.persistent;
     }
 
     private Copy append(Msg msg, Sub to) {
@@ -251,16 +275,50 @@ final class ReferenceModel {
     }
 
     private void deadLetter(Copy copy, Dest queue, String reason) {
-        Copy letter = copy(copy, queue.queue());
+        Copy letter = duplicate(copy, queue.queue());
+        letter.wasDeadLettered = true;
         letter.origin = copy.sub;
         letter.reason = reason;
+        retainForwarded(letter);
         settle(copy);
     }
 
     // ---- administration
 
-    Copy copy(Copy from, Sub to) {
+    void copy(Copy from, Sub to) {
+        retainForwarded(duplicate(from, to));
+    }
+
+    /** A dead letter that returns to its origin is not retained there a second time. */
+    private void retainForwarded(Copy copy) {
+        Dest dest = copy.sub.dest;
+        boolean returns = copy.wasDeadLettered && copy.origin.dest == dest;
+        if (retains(dest, copy.msg) && !returns) copy.retained = duplicate(copy, dest.retention);
+    }
+
+    /** Makes the retained messages since a time pending, and resets all attempts. */
+    void seek(Sub sub, long fromMillis) {
+        for (Copy retained : sub.dest.retention.copies) {
+            boolean isPending = sub.copies.stream().anyMatch(copy -> copy.retained == retained);
+            if (isPending || retained.arrivedMillis < fromMillis || !selects(sub, retained.msg)) continue;
+            Copy replayed = duplicate(retained, sub);
+            replayed.origin = retained.origin;
+            replayed.rank = retained.rank;
+            replayed.arrivedMillis = retained.arrivedMillis;
+            replayed.retained = retained;
+            covered(fromMillis == 0 ? "replayed" : "replayed from a time");
+            if (sub.dest.isPattern()) covered("replayed to a pattern");
+        }
+        sub.copies.sort(Comparator.comparingLong(copy -> copy.rank));
+        for (Copy copy : sub.copies) {
+            copy.attempts = 0;
+            copy.readyMillis = 0;
+        }
+    }
+
+    private Copy duplicate(Copy from, Sub to) {
         Copy copy = append(from.msg, to);
+        copy.wasDeadLettered = from.wasDeadLettered;
         copy.origin = from.origin == null ? from.sub : from.origin;
         copy.reason = from.reason;
         copy.redriven = from.redriven;
@@ -271,7 +329,7 @@ final class ReferenceModel {
         Sub to = letter.origin;
         if (letter.reason.isEmpty() || !to.durable) return;
         if (to.dest.dropsOldest && to.copies.size() >= to.dest.maxMessages) return;
-        Copy copy = copy(letter, to);
+        Copy copy = duplicate(letter, to);
         copy.reason = "";
         copy.redriven++;
         settle(letter);
@@ -285,7 +343,7 @@ final class ReferenceModel {
         nowMillis = millis;
         while (!scheduled.isEmpty() && scheduled.get(0).msg.dueMillis <= nowMillis) {
             Scheduled due = scheduled.remove(0);
-            publish(due.msg, due.subscribers);
+            publish(due.to, due.msg, due.subscribers);
             covered("due");
         }
         rank++;
@@ -293,12 +351,22 @@ final class ReferenceModel {
                 .filter(this::isExpired)
                 .toList()
                 .forEach(this::expire);
+        for (Dest dest : destinations.values()) {
+            List<Copy> retained = dest.retention.copies;
+            retained.removeIf(this::isExpired);
+            if (retained.removeIf(copy -> nowMillis - copy.arrivedMillis > dest.retentionMillis)) covered("trimmed");
+        }
         subs().filter(sub -> sub.dest.dropsOldest).forEach(this::trim);
         rank++;
     }
 
     private boolean isExpired(Copy copy) {
-        return copy.msg.expiresMillis <= nowMillis && copy.reason.isEmpty() && copy.redriven == 0;
+        boolean hasExpiration = copy.msg.expiresMillis != NONE && copy.reason.isEmpty() && copy.redriven == 0;
+        if (hasExpiration) return copy.msg.expiresMillis <= nowMillis;
+        Dest dest = copy.sub.dest;
+        boolean isOverdue = !dest.isTopic && nowMillis - copy.arrivedMillis >= dest.timeToLiveMillis;
+        if (isOverdue) covered("expired after forwarding");
+        return isOverdue;
     }
 
     private void expire(Copy copy) {

@@ -164,6 +164,15 @@ class RetentionTest extends RetainedOrders {
     }
 
     @Test
+    void fillingDiskOfAReplicaTrimsRetentionToo() {
+        set("retention.time", "7d");
+        sendMebibyte("orders");
+        broker.shard.replicaFreeBytes((3 << 20) + (256 << 10)); // three segments are headroom
+        pass(2_000);
+        assertThat(retention().bytes()).isBetween(400L << 10, 512L << 10);
+    }
+
+    @Test
     void turningRetentionOffReleasesItsMessagesDurably() {
         set("retention.time", "1h");
         send(3, message());

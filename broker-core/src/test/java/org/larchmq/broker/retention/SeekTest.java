@@ -168,7 +168,7 @@ class SeekTest extends RetainedOrders {
     }
 
     @Test
-    void redeliveryDelayBeforeThePositionIsKept() {
+    void seekEndsRedeliveryDelaysDurably() {
         send(message());
         AtTime middle = aSecondLater();
         send(message());
@@ -176,9 +176,8 @@ class SeekTest extends RetainedOrders {
         worker.retryAfter(1, 60_000);
         drain(worker);
         seek(middle);
-        assertThat(drain()).containsExactly(2);
-        pass(62_000);
-        assertThat(drain()).containsExactly(1);
+        losePower();
+        assertThat(drain()).containsExactly(1, 2);
     }
 
     @Test

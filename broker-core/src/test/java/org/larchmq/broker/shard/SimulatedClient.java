@@ -26,6 +26,7 @@ import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.message.BranchId;
@@ -469,6 +470,10 @@ public final class SimulatedClient implements SessionOutput {
             return;
         }
         session.reschedule(requestId, request);
+    }
+
+    public void seek(SeekRequest request, Consumer<Reply> then) {
+        session.seek(request(then), request);
     }
 
     /** Ends the session in order; the client still takes the answer. */

@@ -79,6 +79,8 @@ public final class SimulatedLoad {
     private SimulatedClient manager;
     private final List<Unit> sessions = new ArrayList<>();
     private final HalvesInCrashes halves;
+    private final ReplayLoad replay;
+    private final boolean usesRetention;
     private final SettingsInCrashes settings = new SettingsInCrashes();
     private final int[] handles = new int[DESTINATIONS];
     /** Messages, and how often they were brought back before. */
@@ -540,6 +542,8 @@ public final class SimulatedLoad {
         this.wallMillis = wallMillis;
         this.mutant = mutant;
         this.sendsManyOften = sendsManyOften;
+        this.replay = new ReplayLoad(new Random(seed), this::deliveryTime);
+        this.usesRetention = mutant == Mutant.NONE && seed % 3 == 0;
         this.halves = new HalvesInCrashes(
                 new HalvesInCrashes.Recorder() {
                     @Override
@@ -587,6 +591,7 @@ public final class SimulatedLoad {
 
     /** Has one client do one thing, or lets the broker work. */
     public void step() {
+        if (usesRetention && !isTaken("replay", replay::step)) replay.disconnect();
         int dice = random.nextInt(120);
         if (dice < 33) send();
         else if (dice < 35) forSome("stage", Unit::stage);
@@ -641,6 +646,7 @@ public final class SimulatedLoad {
     /** Connects the clients to the next broker. */
     public void connectTo(LoadedBroker next) {
         broker = next;
+        replay.connectTo(next);
         add(of(Op.BROKER_START, Phase.OK));
         settings.started(broker, mutant != Mutant.DISK_LIES);
         connectProducer();
@@ -957,6 +963,7 @@ public final class SimulatedLoad {
         for (Unit unit : sessions) unit.lose();
         sessions.clear();
         doing = "stop";
+        replay.disconnect();
         if (producer != null) producer.disconnect();
         producer = null;
         manager.disconnect();
@@ -1004,6 +1011,7 @@ public final class SimulatedLoad {
             broker.run();
         }
         add(of(Op.DRAINED, Phase.OK));
+        replay.verify(broker, mayRefuse);
     }
 
     static long crc(byte[] body) {

@@ -23,6 +23,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.broker.settings.HalfSettings.Undecided;
 import org.larchmq.broker.settings.LoopTuning;
+import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -80,6 +81,8 @@ class ConfigurationTest {
         texts.put("store.checkpointInterval", "2005ms");
         texts.put("store.checkpointLog", "206MiB");
         texts.put("store.scrubRate", "207MiB");
+        texts.put("store.retentionMax", "208MiB");
+        texts.put("store.retentionMaxMessages", "209");
         texts.put("limits.maxMessage", "31KiB");
         texts.put("limits.maxTransaction", "32KiB");
         texts.put("limits.maxTransactionMessages", "33");
@@ -129,9 +132,10 @@ class ConfigurationTest {
         assertThat(configuration.admin())
                 .isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
         assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
+        assertThat(settings.store().retention()).isEqualTo(new RetentionLimits(208 << 20, 209));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
-                if (component.getType() == LoopTuning.class) continue;
+                if (component.getType() == LoopTuning.class || component.getType() == RetentionLimits.class) continue;
                 String name = section.getClass().getSimpleName().toLowerCase(java.util.Locale.ROOT) + "."
                         + component.getName().replaceFirst("(Bytes|Millis)$", "");
                 SettingKey key = SettingKeys.find(name).orElseThrow(() -> new AssertionError("no setting " + name));
