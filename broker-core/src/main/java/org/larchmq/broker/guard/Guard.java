@@ -91,6 +91,12 @@ public final class Guard {
             throw denied(client, permission, kind, name);
     }
 
+    /** Like {@link #require}, but a topic name with wildcards needs a grant that covers every topic it can match. */
+    public void requireCovering(Client client, Permission permission, DestinationKind kind, String name) {
+        if (!access.rules().allows(client.caller(), permission, kind, name))
+            throw denied(client, permission, kind, name);
+    }
+
     /** Audits a missing permission, and returns the exception for it. */
     ProtocolException denied(Client client, Permission permission, DestinationKind kind, String name) {
         String why =

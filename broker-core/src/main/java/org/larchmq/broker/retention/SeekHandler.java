@@ -87,8 +87,9 @@ public final class SeekHandler {
     }
 
     /** Seeks for a messaging client. Answers with lines: the message count, the connection count, then the warnings. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback reports both outcomes to the client
     public void seek(Client client, int requestId, SeekRequest request) {
-        var unused = start(request, client).whenComplete((result, failure) -> {
+        start(request, client).whenComplete((result, failure) -> {
             if (failure instanceof ProtocolException refusal) {
                 client.output().answered(requestId, new Answer.Refused(refusal.code(), refusal.getMessage()));
                 return;
@@ -115,7 +116,7 @@ public final class SeekHandler {
         try {
             MessageSource source = request.source();
             DestinationKind kind = source.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE;
-            if (client != null) guard.require(client, Permission.MANAGE, kind, source.name());
+            if (client != null) guard.requireCovering(client, Permission.MANAGE, kind, source.name());
             shard.journal().require(FeatureLevel.V2, "seek");
             if (running == MAX_RUNNING) {
                 throw new ProtocolException(

@@ -111,7 +111,7 @@ public final class StateText {
         text.append("delayed");
         for (DueMessages.Due message :
                 state.schedule().due(Long.MAX_VALUE - 1, Integer.MAX_VALUE).messages()) {
-            if (message.isVolatile()) continue;
+            if (message.isVolatile() || !message.wasDelayed()) continue; // rows of wildcard patterns have no order
             text.append("\n  ").append(message.dueMillis()).append(' ').append(message.destinationId());
             text.append('/').append(message.priority()).append('@').append(message.physicalOffset());
             text.append('+').append(message.entryBytes()).append('#').append(message.tagHash());

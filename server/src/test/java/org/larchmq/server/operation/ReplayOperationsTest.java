@@ -183,6 +183,7 @@ class ReplayOperationsTest {
         run("permission revoke loopback manage #");
         run("role add reader");
         run("permission grant reader consume #");
+        run("permission grant reader manage rates.*");
         AdminClient ann = broker.addUser("ann", "reader");
         assertThatThrownBy(() -> ann.call("message delete", Map.of("queue", "orders", "retained", true)))
                 .hasMessageContaining("'manage'");
@@ -193,6 +194,9 @@ class ReplayOperationsTest {
             assertThatThrownBy(LarchExtensions.of(context)
                             .seek(context.createQueue("orders"))
                             .dryRun()::toBeginning)
+                    .isInstanceOf(JMSSecurityRuntimeException.class);
+            assertThatThrownBy(LarchExtensions.of(context).seek(context.createTopic("rates.>"), "all")::toBeginning)
+                    .as("the grant covers only part of the pattern")
                     .isInstanceOf(JMSSecurityRuntimeException.class);
         }
         assertThat(retainedOrders()).hasSize(1);
