@@ -19,7 +19,6 @@ import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.query.Slices;
 import org.larchmq.broker.query.SpaceReport;
-import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
@@ -108,7 +107,7 @@ public final class Administrator {
         return changes;
     }
 
-    public CompletableFuture<SeekHandler.Result> seek(SeekRequest request) {
+    public CompletableFuture<SeekRequest.Result> seek(SeekRequest request) {
         return rooms.seeks().seek(request);
     }
 

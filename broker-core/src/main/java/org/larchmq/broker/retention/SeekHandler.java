@@ -22,6 +22,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.session.SeekRequest.Result;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -53,15 +54,6 @@ public final class SeekHandler {
     private final OwedWork owed;
     private final Function<Subscription, List<BrokerSession>> consumingSessions;
     private int running;
-
-    /**
-     * The effect of a seek, or of its dry run.
-     *
-     * @param messages the settled messages that become pending, before a subscription's selector is applied
-     * @param connections those that consume the subscription or hold its messages
-     * @param warnings backlog limits that the replay reaches
-     */
-    public record Result(long messages, int connections, List<String> warnings) {}
 
     /** @param consumingSessions finds the sessions that consume a subscription or hold its messages */
     public SeekHandler(

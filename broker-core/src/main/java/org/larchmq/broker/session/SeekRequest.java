@@ -24,6 +24,15 @@ public record SeekRequest(MessageSource source, Position to, boolean dryRun, boo
 
     private static final int OPERANDS = 7;
 
+    /**
+     * The effect of a seek, or of its dry run.
+     *
+     * @param messages the settled messages that become pending, before a subscription's selector is applied
+     * @param connections those that consume the subscription or hold its messages
+     * @param warnings backlog limits that the replay reaches
+     */
+    public record Result(long messages, int connections, List<String> warnings) {}
+
     /** Where the replay starts. */
     public sealed interface Position {}
 

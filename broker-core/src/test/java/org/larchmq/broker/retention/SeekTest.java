@@ -33,7 +33,7 @@ class SeekTest extends RetainedOrders {
         set("retention.time", "1h");
     }
 
-    private SeekHandler.Result seek(Position to, boolean dryRun, boolean disconnect) {
+    private SeekRequest.Result seek(Position to, boolean dryRun, boolean disconnect) {
         return broker.administer(admin -> admin.seek(new SeekRequest(source, to, dryRun, disconnect)));
     }
 
@@ -217,7 +217,7 @@ class SeekTest extends RetainedOrders {
             send(10, message().bodyBytes(1000));
             drain();
         }
-        SeekHandler.Result dryRun = seek(BEGINNING, true, false);
+        SeekRequest.Result dryRun = seek(BEGINNING, true, false);
         assertThat(dryRun.warnings()).singleElement().asString().contains("limit.bytes", "refused");
         assertThat(orders().unsettledMessages()).isZero();
         assertThat(seek(BEGINNING, false, false)).isEqualTo(dryRun);

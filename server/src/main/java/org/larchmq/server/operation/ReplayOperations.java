@@ -11,7 +11,6 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.Listings;
-import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.SeekRequest;
@@ -91,7 +90,7 @@ final class ReplayOperations {
     private static Outcome seek(Call call) {
         var request = new SeekRequest(
                 source(call, call.get(DESTINATION)), call.get(TO), call.isDryRun(), call.get(DISCONNECT));
-        SeekHandler.Result result = call.services().node().ask(shard -> shard.seek(request));
+        SeekRequest.Result result = call.services().node().ask(shard -> shard.seek(request));
         StringJoiner summary = new StringJoiner("; ");
         summary.add(request.source() + " by " + Words.count(result.messages(), "message"));
         String connections = Words.count(result.connections(), "connection");

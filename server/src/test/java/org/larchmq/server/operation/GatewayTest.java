@@ -146,6 +146,7 @@ class GatewayTest {
 
     @Test
     void noDryRunChangesAnything() throws Exception {
+        broker.call("destination set", "destination", "orders", "setting", "retention.time", "value", "1h");
         shop.giveUp("failing", 1, "no stock");
         shop.sendDelayed("orders", 1);
         shop.subscribe("prices", "eu");
@@ -164,7 +165,9 @@ class GatewayTest {
                 "user",
                 "ann",
                 "role",
-                "shop");
+                "shop",
+                "to",
+                "beginning");
         String before = everything();
         for (Operation each : Operations.all()) {
             if (each.effect() != Operation.Effect.DESTROYS) continue;
