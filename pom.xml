@@ -249,6 +249,7 @@
     <profile>
       <!-- for .ci/run, which provides what the tests tagged "integration" need -->
       <id>ci</id>
+      <modules><module>bench/peerbench</module></modules>
       <properties><excludedGroups>soak</excludedGroups></properties>
       <build>
         <plugins>
@@ -282,6 +283,11 @@
       <!-- mvn -Pservers verify: the resource adapter in real application servers, which Maven fetches (735 MB) -->
       <id>servers</id>
       <modules><module>ra-adapter/servers</module></modules>
+    </profile>
+    <profile>
+      <!-- for bench/peerbench/run: the comparison with other brokers -->
+      <id>peerbench</id>
+      <modules><module>bench/peerbench</module></modules>
     </profile>
     <profile>
       <!-- adds sources and Javadoc jars, and more in server/pom.xml: see docs/internals/releasing.md -->

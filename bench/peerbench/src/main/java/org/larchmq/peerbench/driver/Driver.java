@@ -1,0 +1,46 @@
+package org.larchmq.peerbench.driver;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** What one workload needs from a product. */
+@NullMarked
+public interface Driver {
+    int BODY_BYTES = 1024;
+    int BATCH_MESSAGES = 100;
+    String SELECTED_TAG = "T0";
+
+    /** With {@code topic}, every consumer gets every message; otherwise they compete. */
+    static Driver open(Map<String, String> settings, Style style, boolean topic) throws Exception {
+        String name = setting(settings, "driver");
+        return switch (name) {
+            case "jms" -> new JmsDriver(settings, style, topic, JmsSender::standard);
+            case "larchmq" -> new JmsDriver(settings, style, topic, LarchSender::new);
+            case "classic" -> new JmsDriver(settings, style, topic, ClassicSender::new);
+            case "rocketmq" -> new RocketDriver(setting(settings, "rocketmq.namesrv"), style, topic);
+            case "kafka" -> new KafkaDriver(setting(settings, "kafka.servers"), style, topic);
+            default -> throw new IllegalArgumentException("Unknown driver: " + name);
+        };
+    }
+
+    private static String setting(Map<String, String> settings, String key) {
+        return Objects.requireNonNull(settings.get(key), "the target does not define " + key);
+    }
+
+    void create(List<String> destinations, int partitions) throws Exception;
+
+    Sender sender(List<String> destinations) throws Exception;
+
+    /** Starts a consumer with its own connection. A body is valid only during the call of the listener. */
+    AutoCloseable consume(List<String> destinations, Consumer<byte[]> listener) throws Exception;
+
+    /** The product lacks the feature, so the workload is skipped. */
+    final class UnsupportedStyleException extends RuntimeException {
+        UnsupportedStyleException(Style style) {
+            super(style.name());
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package org.larchmq.peerbench.load;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.peerbench.driver.Driver;
+import org.larchmq.peerbench.driver.Sender;
+
+/** One measurement on new destinations. It fails unless the deliveries match the confirmed sends in number. */
+@NullMarked
+final class WorkloadRun implements AutoCloseable {
+    private static final long REBALANCE_MILLIS = 1000;
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
+    private final LoadPlan plan;
+    private final Workload workload;
+    private final Driver driver;
+    private final List<String> destinations;
+    private final Tally tally;
+    private final Deque<AutoCloseable> clients = new ArrayDeque<>();
+    private final List<Thread> producers = new ArrayList<>();
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
+
+    WorkloadRun(LoadPlan plan, Workload workload) throws Exception {
+        this.plan = plan;
+        this.workload = workload;
+        this.driver = Driver.open(plan.settings(), workload.style, workload.usesTopic());
+        this.tally = new Tally(workload);
+        String prefix = workload + "-" + System.currentTimeMillis() + "-";
+        this.destinations = IntStream.range(0, workload.destinations())
+                .mapToObj(i -> prefix + i)
+                .toList();
+    }
+
+    Map<Metric, Double> measure() throws Exception {
+        driver.create(destinations, workload.usesTopic() ? 1 : workload.consumers);
+        if (workload.fillsBacklog()) fillThenDrain();
+        else measureSteadyState();
+        metrics.putAll(tally.violations());
+        if (tally.sendErrors() > 0) metrics.put(Metric.SEND_ERRORS, (double) tally.sendErrors());
+        return metrics;
+    }
+
+    private void measureSteadyState() throws Exception {
+        startConsumers();
+        startProducers(Long.MAX_VALUE);
+        await(tally::sent, 2L * destinations.size()); // the first send to each destination is slow
+        Thread.sleep(plan.warmUpMillis());
+
+        tally.takeLatencies();
+        ResourceUsage start = ResourceUsage.sample(plan.brokerPids());
+        long sentBefore = tally.sent();
+        long receivedBefore = tally.received();
+        Thread.sleep(plan.measureMillis());
+        long sent = tally.sent() - sentBefore;
+        long received = tally.received() - receivedBefore;
+        double seconds = start.secondsAgo();
+        metrics.put(Metric.SENT, sent / seconds);
+        metrics.put(Metric.RECEIVED, received / seconds);
+        metrics.putAll(ResourceUsage.sample(plan.brokerPids()).since(start, sent));
+        metrics.putAll(tally.takeLatencies());
+
+        stopped.set(true);
+        awaitProducers();
+        awaitDeliveries();
+    }
+
+    private void fillThenDrain() throws Exception {
+        startProducers(plan.backlog() / workload.producers);
+        long startNanos = System.nanoTime();
+        awaitProducers();
+        metrics.put(Metric.SENT, tally.sent() * 1e9 / (System.nanoTime() - startNanos));
+        startConsumers();
+        awaitDeliveries();
+        metrics.put(Metric.RECEIVED, tally.received() / tally.receivingSeconds());
+    }
+
+    private void startConsumers() throws Exception {
+        int share = destinations.size() / workload.consumers;
+        for (int i = 0; i < workload.consumers; i++) {
+            List<String> assigned = share == 0 ? destinations : destinations.subList(i * share, (i + 1) * share);
+            clients.push(driver.consume(assigned, tally::delivered));
+        }
+    }
+
+    private void startProducers(long messagesEach) throws Exception {
+        for (int i = 0; i < workload.producers; i++) {
+            Sender sender = driver.sender(destinations);
+            clients.push(sender);
+            ProducerLoop loop = new ProducerLoop(sender, i, workload, tally);
+            producers.add(new Thread(() -> loop.run(messagesEach, stopped), "producer-" + i));
+        }
+        Thread.sleep(REBALANCE_MILLIS);
+        producers.forEach(Thread::start);
+    }
+
+    /** Bounded by the plan's timeout, after which this JVM is killed. */
+    private void awaitProducers() throws InterruptedException {
+        for (Thread producer : producers) producer.join();
+    }
+
+    private void awaitDeliveries() throws InterruptedException {
+        long expected = workload.expectedDeliveries(tally.sent());
+        await(tally::received, expected);
+        // a failed send may have been stored anyway
+        if (tally.received() < expected || tally.received() > expected + tally.sendErrors()) {
+            throw new IllegalStateException("expected " + expected + " deliveries, but got " + tally.received());
+        }
+    }
+
+    /** Waits until a counter reaches a value or stalls. */
+    private void await(LongSupplier counter, long expected) throws InterruptedException {
+        long progressNanos = System.nanoTime();
+        while (counter.getAsLong() < expected && System.nanoTime() - progressNanos < STALL_TIMEOUT.toNanos()) {
+            long before = counter.getAsLong();
+            Thread.sleep(20);
+            if (counter.getAsLong() != before) progressNanos = System.nanoTime();
+        }
+        tally.requireNoFailure();
+    }
+
+    @Override
+    public void close() throws Exception {
+        stopped.set(true);
+        for (AutoCloseable client : clients) client.close();
+    }
+}
