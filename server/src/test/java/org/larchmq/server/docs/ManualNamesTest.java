@@ -38,7 +38,7 @@ class ManualNamesTest {
 
     /** A command ends with its code span, line or clause. */
     private static final Pattern COMMAND =
-            Pattern.compile("(?:(?<![\\w./:=-])|(?<=\\./))larchmq ((?:(?![,.:;] |larchmq )[^`|\n])+)");
+            Pattern.compile("(?:(?<![\\w./:=-])|(?<=\\./))larchmq ((?:(?![,.:;] |' [a-z]|larchmq )[^`|\n])+)");
 
     private static final Pattern OTHER_TOOL = Pattern.compile("\\b(helm|docker|systemctl|useradd|sudo -u) .*");
     private static final Pattern JAVA_TOKEN =
