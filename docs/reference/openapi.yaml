@@ -1133,6 +1133,112 @@ paths:
       description: Needs the role operator.
       x-effect: reveals
       parameters: []
+  /api/v1/message/find:
+    get:
+      operationId: message.find
+      summary: Find messages by id, key or correlation id in the destinations you may browse.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Found'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reveals
+      parameters:
+      - name: key
+        in: query
+        required: true
+        schema:
+          description: A JMSMessageID, a key in JMS_LARCH_KEYS, or a JMSCorrelationID.
+          type: string
+          maxLength: 8192
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only in this queue or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/message/trace:
+    get:
+      operationId: message.trace
+      summary: Show the timeline of a message in the traced destinations you may browse.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Timeline'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reveals
+      parameters:
+      - name: id
+        in: query
+        required: true
+        schema:
+          description: A JMSMessageID; or a key or correlation id, for all messages that have it.
+          type: string
+          maxLength: 8192
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only in this queue or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
   /api/v1/destination/purge:
     post:
       operationId: destination.purge
@@ -3252,6 +3358,32 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/DeadGroup'
+    DeliveryStatus:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - client
+      - state
+      - attempts
+      - holder
+      properties:
+        name:
+          type: string
+        client:
+          type: string
+        state:
+          type: string
+          enum:
+          - ready
+          - unacknowledged
+          - retrying
+          - parked
+          - settled
+        attempts:
+          type: integer
+        holder:
+          type: string
     Destination:
       type: object
       additionalProperties: false
@@ -3303,6 +3435,74 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Setting'
+    Event:
+      type: object
+      additionalProperties: false
+      required:
+      - time
+      - event
+      - id
+      - destination
+      - subscription
+      - consumer
+      - detail
+      - traceparent
+      properties:
+        time:
+          type: string
+          format: date-time
+        event:
+          type: string
+        id:
+          type: string
+        destination:
+          type: string
+        subscription:
+          type: string
+        consumer:
+          type: string
+        detail:
+          type: string
+        traceparent:
+          type: string
+    Found:
+      type: object
+      additionalProperties: false
+      required:
+      - id
+      - destination
+      - state
+      - time
+      - place
+      - subscriptions
+      - omittedSubscriptions
+      - message
+      properties:
+        id:
+          type: string
+        destination:
+          type: string
+        state:
+          type: string
+          enum:
+          - pending
+          - dead
+          - retained
+          - delayed
+          - undecided
+        time:
+          type: string
+          format: date-time
+        place:
+          type: string
+        subscriptions:
+          type: array
+          items:
+            $ref: '#/components/schemas/DeliveryStatus'
+        omittedSubscriptions:
+          type: integer
+        message:
+          $ref: '#/components/schemas/Message'
     Grant:
       type: object
       additionalProperties: false
@@ -3871,6 +4071,26 @@ components:
         consumers:
           type: integer
         selector:
+          type: string
+    Timeline:
+      type: object
+      additionalProperties: false
+      required:
+      - items
+      - next
+      - droppedEvents
+      - note
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Event'
+        next:
+          type: string
+        droppedEvents:
+          type: integer
+          format: int64
+        note:
           type: string
     Token:
       type: object

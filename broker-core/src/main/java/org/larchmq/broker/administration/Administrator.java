@@ -12,6 +12,7 @@ import org.larchmq.broker.delivery.KeyAdministration;
 import org.larchmq.broker.delivery.Redeliveries;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.query.Ages;
 import org.larchmq.broker.query.BranchListing;
 import org.larchmq.broker.query.Census;
@@ -20,9 +21,12 @@ import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.query.Slices;
 import org.larchmq.broker.query.SpaceReport;
 import org.larchmq.broker.session.BrokerDoor;
+import org.larchmq.broker.session.FindQuery;
+import org.larchmq.broker.session.Found;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.KeyView;
 import org.larchmq.broker.session.Views.Page;
@@ -97,6 +101,20 @@ public final class Administrator {
 
     public MessageListing messages() {
         return messages;
+    }
+
+    /** See {@link Finder#find}. */
+    public CompletableFuture<Page<Found>> find(FindQuery query, int bodyBytes) {
+        return rooms.finder().find(query, bodyBytes);
+    }
+
+    /** See {@link Finder#trace}. */
+    public CompletableFuture<Page<TraceEvent>> trace(FindQuery query) {
+        return rooms.finder().trace(query);
+    }
+
+    public long droppedTraceEvents() {
+        return rooms.finder().droppedTraceEvents();
     }
 
     public SpaceReport space() {

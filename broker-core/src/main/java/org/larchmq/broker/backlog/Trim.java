@@ -5,6 +5,7 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.delivery.SubscriptionSweep;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Subscription;
 
@@ -73,7 +74,9 @@ final class Trim {
                 oldestLane = i;
             }
             if (oldest == null || !isOver(messages, bytes, oldest)) return;
-            settling.settle(meters.get(oldestLane).place(subscription, heads[oldestLane]++));
+            WaitingMessage victim = meters.get(oldestLane).place(subscription, heads[oldestLane]++);
+            dispatcher.trace(TraceEvent.Type.DROPPED, victim, "limit.whenFull=drop-oldest");
+            settling.settle(victim);
             dropped++;
             readBytes += oldest.readBytes();
         }

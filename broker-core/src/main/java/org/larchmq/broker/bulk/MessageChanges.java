@@ -11,6 +11,7 @@ import org.larchmq.broker.query.SelectedMessages;
 import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -141,7 +142,10 @@ public final class MessageChanges {
                 continue;
             }
             try {
-                if (change == Change.DELETE) purged.settle(message);
+                if (change == Change.DELETE) {
+                    dispatcher.trace(TraceEvent.Type.DELETED, message, "by an administrator");
+                    purged.settle(message);
+                }
                 boolean wasThere = switch (change) {
                     case DELETE -> true;
                     case MOVE -> forwarder.move(message, target);

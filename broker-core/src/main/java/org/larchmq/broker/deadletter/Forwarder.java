@@ -12,10 +12,13 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.session.Views;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageParts;
@@ -42,6 +45,7 @@ public final class Forwarder {
     private final ShardState state;
     private final Journal journal;
     private final CommitLog log;
+    private final Tracer tracer;
     private final LongSupplier clockMillis;
     private final MessageParts parts = new MessageParts();
     private final Row row = new Row();
@@ -55,7 +59,8 @@ public final class Forwarder {
     private record Target(Destination holder, int onlyFor) {}
 
     /** @param clockMillis ms since 1970 */
-    public Forwarder(ShardState state, Journal journal, CommitLog log, LongSupplier clockMillis) {
+    public Forwarder(ShardState state, Journal journal, CommitLog log, Tracer tracer, LongSupplier clockMillis) {
+        this.tracer = tracer;
         this.state = state;
         this.journal = journal;
         this.log = log;
@@ -109,11 +114,25 @@ public final class Forwarder {
                 why.consumer(),
                 stored.detour() == null ? 0 : stored.detour().trail().redriven());
         forward(message, stored, new Target(queue, 0), message.subscription().id(), trail);
+        boolean hasExpired = why.reason().equals(Failure.EXPIRED);
+        trace(
+                hasExpired ? TraceEvent.Type.EXPIRED : TraceEvent.Type.DEAD_LETTERED,
+                message,
+                stored,
+                queue,
+                hasExpired ? "" : ": " + trail.reason());
         return true;
     }
 
     /** Settles a message that is given up and goes to no other queue. */
     public void drop(WaitingMessage message) {
+        tracer.record(
+                TraceEvent.Type.DROPPED,
+                message.subscription(),
+                message.priority(),
+                message.queueOffset(),
+                message.inMemory(),
+                "a temporary destination has no dead-letter queue");
         if (message.inMemory()) state.settleInMemory(message.subscription(), message.priority(), message.queueOffset());
         else settle(message);
     }
@@ -169,6 +188,7 @@ public final class Forwarder {
         if (stored == null) return false;
         checkRoom();
         forward(message, stored, new Target(queue, 0), givenUpBy(stored), trailAfterMove(message, stored));
+        trace(TraceEvent.Type.MOVED, message, stored, queue, "");
         return true;
     }
 
@@ -181,6 +201,7 @@ public final class Forwarder {
         Detour detour = new Detour(
                 message.subscription().id(), Detour.IN_MEMORY, givenUpBy(stored), trailAfterMove(message, stored));
         append(stored, new Target(queue, 0), detour);
+        trace(TraceEvent.Type.COPIED, message, stored, queue, "");
         return true;
     }
 
@@ -208,6 +229,10 @@ public final class Forwarder {
         Target origin = originOf(trail, givenUpBy);
         if (origin.onlyFor != 0) capacity.require(state.durableSubscription(origin.onlyFor), stored.message());
         forward(message, stored, origin, givenUpBy, trail.again());
+        Destination traced = origin.holder.isPattern() ? origin(trail) : origin.holder;
+        if (traced != null && tracer.isTraced(traced))
+            tracer.record(TraceEvent.Type.REDRIVEN, traced, stored.message(), "from " + address(message.destination()));
+        else trace(TraceEvent.Type.REDRIVEN, message, stored, origin.holder, "");
         return true;
     }
 
@@ -323,5 +348,21 @@ public final class Forwarder {
         ByteBuffer payload = log.read(row.physicalOffset(), row.sizeBytes());
         return StoredPayload.of(
                 ByteBuffer.allocate(payload.remaining()).put(payload).flip());
+    }
+
+    /** Returns the destination that a trail begins at; null if there is no trail, or the destination is deleted. */
+    public Destination origin(Trail trail) {
+        return trail == null ? null : state.find(trail.originKind().isTopic(), trail.originName());
+    }
+
+    private void trace(TraceEvent.Type type, WaitingMessage from, StoredPayload stored, Destination to, String why) {
+        if (!tracer.isOn()) return;
+        tracer.record(
+                type, from.subscription(), origin(trailOf(from, stored)), stored.message(), "to " + address(to) + why);
+        tracer.record(TraceEvent.Type.STORED, to, stored.message(), "from " + address(from.destination()));
+    }
+
+    private static String address(Destination destination) {
+        return Views.address(destination.isTopic(), destination.name());
     }
 }

@@ -13,6 +13,7 @@ import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
 import org.larchmq.broker.order.Place;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 
@@ -134,6 +135,7 @@ public final class BranchHoldings {
     public void settleSoft() {
         ShardState state = dispatcher.state();
         for (Settling.Received message : soft) {
+            dispatcher.trace(TraceEvent.Type.ACKNOWLEDGED, message.place(), "XA commit");
             if (message.inMemory()) {
                 state.settleInMemory(message.subscription(), message.priority(), message.queueOffset());
             } else {

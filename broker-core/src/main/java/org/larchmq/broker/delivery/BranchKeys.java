@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -52,6 +53,20 @@ public final class BranchKeys {
 
     /** A branch is committed. */
     public void settled(AckList acknowledged) {
+        if (dispatcher.tracer().isOn()) {
+            forEach(
+                    acknowledged,
+                    false,
+                    (feed, priority, offset) -> dispatcher
+                            .tracer()
+                            .record(
+                                    TraceEvent.Type.ACKNOWLEDGED,
+                                    feed.subscription(),
+                                    priority,
+                                    offset,
+                                    false,
+                                    "XA commit"));
+        }
         forEach(acknowledged, true, (feed, priority, offset) -> feed.heldKeys().settled(priority, offset, false));
     }
 

@@ -27,6 +27,7 @@ public final class Consumer implements Taker {
     private final Identity identity = new Identity();
     private LeavingConsumers leaving; // null while it is open
     private Client client;
+    private String description;
     private long creditMessages;
     private long creditBytes;
     /** Credit that the last delivery has used; 0 when the credit was revoked since. */
@@ -108,7 +109,8 @@ public final class Consumer implements Taker {
 
     /** Says whose it is. */
     String describe() {
-        return client == null ? "" : client.describe();
+        if (description == null) description = client == null ? "" : client.describe();
+        return description;
     }
 
     boolean isUntracked() {

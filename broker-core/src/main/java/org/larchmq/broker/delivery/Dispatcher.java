@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.larchmq.broker.commit.CommitLedger;
 import org.larchmq.broker.commit.DeliveryTurn;
 import org.larchmq.broker.deadletter.Forwarder;
+import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.DeliveryReserved;
@@ -19,9 +20,11 @@ import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.loop.Earnings;
 import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.Selectors;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.DeliveryProperties;
 import org.larchmq.message.Trail;
 import org.larchmq.store.io.Clock;
@@ -55,6 +58,7 @@ public final class Dispatcher implements DeliveryTurn {
     private final RedeliveryRules redeliveryRules;
     private final BranchKeys branchKeys;
     private final Forwarder forwarder;
+    private final Tracer tracer;
     private final ExpiredMessages expired;
     private final Pauses pauses;
     private final Selectors selectors = new Selectors();
@@ -94,7 +98,8 @@ public final class Dispatcher implements DeliveryTurn {
         this.clock = clock;
         this.originNanos = Math.min(0, clock.nanoTime());
         this.redeliveryRules = redeliveryRules;
-        this.forwarder = new Forwarder(state, journal, log, clock::currentTimeMillis);
+        this.tracer = new Tracer(state, log);
+        this.forwarder = new Forwarder(state, journal, log, tracer, clock::currentTimeMillis);
         this.expired = new ExpiredMessages(redeliveryRules, forwarder);
         this.pauses = new Pauses(redeliveryRules);
         this.branchKeys = new BranchKeys(state, this);
@@ -463,5 +468,15 @@ public final class Dispatcher implements DeliveryTurn {
     /** What becomes of expired messages. */
     public ExpiredMessages expired() {
         return expired;
+    }
+
+    public Tracer tracer() {
+        return tracer;
+    }
+
+    /** Records a trace event. Unless the message was delivered, call this before it is settled. */
+    public void trace(TraceEvent.Type type, WaitingMessage message, String detail) {
+        tracer.record(
+                type, message.subscription(), message.priority(), message.queueOffset(), message.inMemory(), detail);
     }
 }

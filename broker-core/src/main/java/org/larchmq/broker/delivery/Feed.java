@@ -2,6 +2,7 @@ package org.larchmq.broker.delivery;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.loop.Earnings;
 import org.larchmq.broker.state.Destination;
@@ -108,6 +109,11 @@ public final class Feed {
     /** Whether a consumer is untracked although the destination has redelivery rules. */
     public boolean needsTracking(Consumer consumer) {
         return consumer.isUntracked() && dispatcher.redeliveryRules().hasRedeliveryRule(subscription.destination());
+    }
+
+    /** The open consumers, and the closed ones that may still hold messages. */
+    Stream<Consumer> holders() {
+        return Stream.concat(consumers.stream(), leaving.stream());
     }
 
     /** Number of open consumers. */

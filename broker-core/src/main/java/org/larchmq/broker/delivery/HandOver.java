@@ -3,6 +3,7 @@ package org.larchmq.broker.delivery;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
@@ -176,6 +177,7 @@ final class HandOver {
             dispatcher.expired().keepOrWait(expired, dispatcher);
         } else {
             lane.destination().count(Traffic.Event.EXPIRED, 1);
+            dispatcher.trace(TraceEvent.Type.EXPIRED, expired, "");
             settle(lane.priority(), offset, inMemory);
         }
     }
@@ -186,6 +188,7 @@ final class HandOver {
         int creditBytes = message.creditBytes();
         int keyHash = consumer.isUntracked() ? 0 : message.keyHash();
         Trail trail = dispatcher.trailOf(subscription);
+        if (dispatcher.tracer().isOn()) traceDelivery(consumer, offset, inMemory, count, trail);
         if (consumer.wantsDetails()) sendWithDetails(consumer, offset, count, trail);
         else consumer.link().deliver(consumer.id(), held.nextSequence(), count, message.ref(), trail);
         consumer.useCredit(creditBytes);
@@ -194,11 +197,27 @@ final class HandOver {
         if (count > 1) subscription.destination().count(Traffic.Event.REDELIVERED, 1);
         if (consumer.isUntracked()) {
             held.skip();
+            dispatcher
+                    .tracer()
+                    .record(TraceEvent.Type.ACKNOWLEDGED, subscription, priority, offset, inMemory, "on delivery");
             subscription.destination().count(Traffic.Event.ACKNOWLEDGED, 1);
             settle(priority, offset, inMemory);
         } else {
             held.add(offset, priority, inMemory, keyHash);
         }
+    }
+
+    private void traceDelivery(Consumer consumer, long offset, boolean inMemory, int count, Trail trail) {
+        dispatcher
+                .tracer()
+                .delivered(
+                        subscription,
+                        offset,
+                        inMemory,
+                        dispatcher.forwarder().origin(trail),
+                        message.ref(),
+                        consumer.describe(),
+                        count);
     }
 
     private void sendWithDetails(Consumer consumer, long offset, int count, Trail trail) {

@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import java.util.ArrayDeque;
+import java.util.stream.Stream;
 
 /** The closed consumers of a subscription that may still hold messages. Shard thread only. */
 final class LeavingConsumers {
@@ -30,5 +31,9 @@ final class LeavingConsumers {
     /** For tests: how many are kept. */
     int size() {
         return line.size();
+    }
+
+    Stream<Consumer> stream() {
+        return line.stream();
     }
 }

@@ -6,10 +6,12 @@ import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.RetryLater;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.Traffic;
+import org.larchmq.message.Trail;
 
 /**
  * Gives messages that a consumer holds back to their subscription: for another attempt, or to the dead-letter queue when
@@ -21,6 +23,8 @@ public final class Redeliveries {
     /** The delay of a message that would be given up if the disk had room for it. */
     private static final long NO_ROOM_DELAY_MILLIS = 10_000;
 
+    private static final String FAILED = "rolled back or recovered";
+    private static final String XA_ROLLBACK = "XA rollback";
     private static final String CONNECTION_LOST = "the consumer's connection was lost";
 
     private final Dispatcher dispatcher;
@@ -108,6 +112,7 @@ public final class Redeliveries {
         Returned.appendTo(dispatcher.journal(), subscription.id(), priority, offsets, true);
         for (long sequence = from; sequence < end; sequence++) {
             long offset = held.queueOffset(sequence);
+            traceReturn(subscription, priority, offset, false, FAILED);
             makeReadyAfter(delay, subscription, priority, offset, false);
             held.remove(sequence);
         }
@@ -203,6 +208,7 @@ public final class Redeliveries {
         }
         int attempts = 1 + cursor.attempts(offset);
         boolean isParked = !attempt.said.isDeadLetter() && isParked(message, attempts);
+        traceFailure(message, attempt.said.cause().isEmpty() ? FAILED : attempt.said.cause(), isParked);
         boolean isGivenUp = !isParked && isGivenUp(message, attempts, attempt.said);
         boolean isPutOff = isGivenUp
                 && !attempt.said.isDeadLetter()
@@ -252,6 +258,7 @@ public final class Redeliveries {
         if (subscription.isGone() || cursor.isSettled(offset)) return;
         if (inMemory) dispatcher.state().returnInMemory(subscription, priority, offset, false);
         else dispatcher.state().returnSoft(subscription, priority, offset, false);
+        traceReturn(subscription, priority, offset, inMemory, XA_ROLLBACK);
         dispatcher.feed(subscription).makeReady(priority, offset, inMemory, 0);
     }
 
@@ -259,6 +266,7 @@ public final class Redeliveries {
     void readyAgain(Subscription subscription, int priority, long offset) {
         Feed feed = dispatcher.feed(subscription);
         feed.handouts().reservations(priority).maybeSeen(offset);
+        traceReturn(subscription, priority, offset, false, XA_ROLLBACK);
         feed.makeReady(priority, offset, false, 0);
     }
 
@@ -346,6 +354,7 @@ public final class Redeliveries {
         int attempts = cursor.attempts(offset);
         WaitingMessage message = new WaitingMessage(subscription, priority, offset, false);
         boolean isParked = isParked(message, attempts);
+        traceFailure(message, XA_ROLLBACK, isParked);
         boolean isGivenUp = !isParked && isSpent(message, attempts);
         if (isGivenUp && dispatcher.forwarder().hasRoomFor(message)) {
             if (dispatcher.dueDeadLetters().isBusy(subscription)) giveUpLater(message, attempts, Attempt.OF_A_BRANCH);
@@ -409,6 +418,16 @@ public final class Redeliveries {
         long offset = held.queueOffset(sequence);
         boolean inMemory = held.inMemory(sequence);
         held.remove(sequence);
+        traceReturn(consumer.feed().subscription(), priority, offset, inMemory, "not counted as an attempt");
         consumer.feed().makeReady(priority, offset, inMemory, readyAtMillis);
+    }
+
+    private void traceFailure(WaitingMessage message, String cause, boolean isParked) {
+        dispatcher.trace(
+                TraceEvent.Type.RETURNED, message, (isParked ? "parked: " : "") + Trail.cut(cause, Trail.CAUSE_CHARS));
+    }
+
+    private void traceReturn(Subscription subscription, int priority, long offset, boolean inMemory, String detail) {
+        dispatcher.tracer().record(TraceEvent.Type.RETURNED, subscription, priority, offset, inMemory, detail);
     }
 }

@@ -7,6 +7,7 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.Traffic;
@@ -131,6 +132,17 @@ public final class Settling {
             int heldBefore = held.size();
             for (long sequence = release.fromSequence; sequence < release.toSequence; sequence = held.after(sequence)) {
                 if (!held.isHeld(sequence)) continue;
+                if (areSettled && dispatcher.tracer().isOn()) {
+                    dispatcher
+                            .tracer()
+                            .record(
+                                    TraceEvent.Type.ACKNOWLEDGED,
+                                    feed.subscription(),
+                                    held.priority(sequence),
+                                    held.queueOffset(sequence),
+                                    held.inMemory(sequence),
+                                    "");
+                }
                 if (tells) {
                     feed.heldKeys()
                             .settled(held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));

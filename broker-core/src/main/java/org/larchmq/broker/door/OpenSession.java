@@ -5,6 +5,7 @@ import java.util.List;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
+import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.retention.SeekHandler;
@@ -38,6 +39,7 @@ import org.larchmq.store.log.CommitLog;
 public final class OpenSession implements BrokerSession {
     private final Sessions sessions;
     private final Scheduling scheduling;
+    private final ClientFinds finds;
     private final SeekHandler seeks;
     private final Client client;
     private final CommitCycle cycle;
@@ -53,6 +55,7 @@ public final class OpenSession implements BrokerSession {
 
     OpenSession(Rooms rooms, Sessions sessions, Client client) {
         this.sessions = sessions;
+        this.finds = rooms.finds();
         this.scheduling = rooms.scheduling();
         this.seeks = rooms.seeks();
         this.client = client;
@@ -343,6 +346,12 @@ public final class OpenSession implements BrokerSession {
     }
 
     // ---- the rest
+
+    @Override
+    public void find(int requestId, String key, String after) {
+        begin();
+        finds.find(client, requestId, key, after);
+    }
 
     @Override
     public void reschedule(int requestId, ScheduleRequest request) {

@@ -2,6 +2,8 @@ package org.larchmq.broker.door;
 
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.consume.Consumers;
+import org.larchmq.broker.find.ClientFinds;
+import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.policy.SettingChanges;
@@ -24,4 +26,6 @@ public record Rooms(
         Halves halves,
         SettingChanges settings,
         Scheduling scheduling,
-        SeekHandler seeks) {}
+        SeekHandler seeks,
+        Finder finder,
+        ClientFinds finds) {}

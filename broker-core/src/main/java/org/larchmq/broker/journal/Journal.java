@@ -25,6 +25,7 @@ public final class Journal {
     private final LongSupplier clockMillis;
     private final StateMachine state;
     private final ByteWriter scratch = new ByteWriter(1024);
+    private Observer observer; // null for none
     private int featureLevel = Integer.MAX_VALUE;
     private ShardEntry.EpochStarted owedEpoch; // null for none: it goes before any other entry
 
@@ -99,6 +100,7 @@ public final class Journal {
 
     private void apply(long physicalOffset, int entryBytes, Entry entry) {
         log.applying();
+        if (observer != null) observer.beforeApply(entry);
         state.apply(physicalOffset, entryBytes, entry);
         log.applied();
     }
@@ -193,5 +195,15 @@ public final class Journal {
     /** Largest {@link MessageEntry.LargePart}. */
     public int maxPartBytes() {
         return log.maxPayloadBytes();
+    }
+
+    /** Sees each appended entry, and the state before it. Must not append. */
+    public interface Observer {
+        void beforeApply(Entry entry);
+    }
+
+    /** @param next null for none */
+    public void observe(Observer next) {
+        observer = next;
     }
 }

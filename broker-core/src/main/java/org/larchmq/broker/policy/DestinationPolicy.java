@@ -27,6 +27,9 @@ public final class DestinationPolicy {
     /** Deleted destinations are not looked for while fewer than this are remembered. */
     private static final int FEW = 64;
 
+    private static final Map<DestinationSetting<?>, String> TRACE_TOPIC_DEFAULTS =
+            Map.of(DestinationSettings.RETENTION_TIME, "3d", DestinationSettings.RETENTION_SIZE, "1GiB");
+
     private final BrokerSettings.Destinations configured;
     private final RunTimeSettings runTime;
     private final RuleIndex configuredRules;
@@ -75,9 +78,13 @@ public final class DestinationPolicy {
 
     /** Returns why a value cannot take effect for any destination that the pattern matches. */
     Optional<String> whyIneffective(DestinationPattern pattern, DestinationSetting<?> setting, String text) {
-        if (pattern.isTopic()) return Optional.empty();
+
         Object value = setting.read(text);
         String prefix = setting.name() + "=" + text + " has no effect on " + pattern + ": ";
+        if (Destination.isTraceTopic(pattern.isTopic(), pattern.name()) && !TRACE_TOPIC_DEFAULTS.containsKey(setting)) {
+            return Optional.of(prefix + "the trace topic takes only retention.time and retention.size");
+        }
+        if (pattern.isTopic()) return Optional.empty();
         if (value == DestinationSettings.WhenFull.DROP_OLDEST) {
             return Optional.of(
                     prefix + "a full queue always rejects senders. Use a time to live to discard old messages");
@@ -183,6 +190,7 @@ public final class DestinationPolicy {
 
     private List<Effective> explain(boolean isTopic, String destination, boolean isPattern) {
         catchUp();
+        if (Destination.isTraceTopic(isTopic, destination)) return explainTraceTopic();
         Map<DestinationSetting<?>, Effective> found = new HashMap<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
             String ofAll = configured.ofAll().get(setting);
@@ -200,6 +208,26 @@ public final class DestinationPolicy {
         List<Effective> inOrder = new ArrayList<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) inOrder.add(found.get(setting));
         return inOrder;
+    }
+
+    /** Only the trace topic's retention can be set, and only by its exact name. */
+    private List<Effective> explainTraceTopic() {
+        Map<DestinationSetting<?>, Effective> set = new HashMap<>();
+        take(traceTopicRules(configuredRules), "rule ", set);
+        take(traceTopicRules(runTimeRules), "run time ", set);
+        set.keySet().retainAll(TRACE_TOPIC_DEFAULTS.keySet());
+        return DestinationSettings.all().stream()
+                .map(setting -> set.getOrDefault(
+                        setting,
+                        new Effective(
+                                setting, TRACE_TOPIC_DEFAULTS.getOrDefault(setting, setting.defaultText()), "default")))
+                .toList();
+    }
+
+    private static List<Rule> traceTopicRules(RuleIndex rules) {
+        return rules.of(true, Destination.TRACE_TOPIC).stream()
+                .filter(rule -> rule.pattern().isExact())
+                .toList();
     }
 
     private static void take(List<Rule> rules, String origin, Map<DestinationSetting<?>, Effective> into) {

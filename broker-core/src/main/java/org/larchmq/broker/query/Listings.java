@@ -93,7 +93,7 @@ public final class Listings {
     public CompletableFuture<Page<DestinationView>> destinations(Filter filter, Order order, String after, int limit) {
         Ranking<Destination> ranking = new Ranking<>(after, limit);
         return slices.each(state.inventory().iterator(), each -> {
-                    if (filter.accepts(each.isTopic(), each.name()))
+                    if (!each.isTraceTopic() && filter.accepts(each.isTopic(), each.name()))
                         ranking.offer(figure(each, order), each.name(), each.id(), each);
                 })
                 .thenCompose(done -> describe(ranking, this::view));
@@ -267,5 +267,9 @@ public final class Listings {
         List<V> views = new ArrayList<>();
         return slices.each(page.items().iterator(), item -> views.add(view.apply(item)))
                 .thenApply(done -> new Page<>(views, page.next(), page.total()));
+    }
+
+    public boolean isTraceTopic(boolean isTopic, String name) {
+        return Destination.isTraceTopic(isTopic, name);
     }
 }

@@ -11,6 +11,7 @@ import org.larchmq.broker.deadletter.WaitingMessage;
 import org.larchmq.broker.delivery.Browser;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.LargeBody;
+import org.larchmq.broker.journal.MessagePreview;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.retention.MessageSources;
@@ -166,25 +167,13 @@ public final class MessageListing {
         }
         int at = StoredPayload.messageAt(payload, payload.position());
         MessageRef message = new MessageRef(payload, at, payload.limit() - at);
-        return Optional.of(
-                new StoredView("", 0, false, beginning(message, mostBodyBytes), bodyBytes(message), Optional.empty()));
-    }
-
-    private static int headBytes(MessageRef message) {
-        return MessageLayout.bodyAt(message.buffer(), message.at()) - message.at();
-    }
-
-    private static int bodyBytes(MessageRef message) {
-        if (message.isLarge()) return LargeBody.bodyBytes(message.buffer(), message.at());
-        return message.size() - headBytes(message);
-    }
-
-    /** Of a large message only the head is copied; {@link #bodyPart} reads its body. */
-    private static ByteBuffer beginning(MessageRef message, int mostBodyBytes) {
-        int copiedBodyBytes = message.isLarge() ? 0 : Math.min(bodyBytes(message), mostBodyBytes);
-        byte[] encoded = new byte[headBytes(message) + copiedBodyBytes];
-        message.buffer().get(message.at(), encoded);
-        return ByteBuffer.wrap(encoded);
+        return Optional.of(new StoredView(
+                "",
+                0,
+                false,
+                MessagePreview.copy(message, mostBodyBytes),
+                MessagePreview.bodyBytes(message),
+                Optional.empty()));
     }
 
     private StoredView copy(WaitingMessage place, int deliveries, MessageRef message, Trail trail, int mostBodyBytes) {
@@ -195,8 +184,8 @@ public final class MessageListing {
                 Browser.Position.of(place),
                 deliveries,
                 !free,
-                beginning(message, mostBodyBytes),
-                bodyBytes(message),
+                MessagePreview.copy(message, mostBodyBytes),
+                MessagePreview.bodyBytes(message),
                 Optional.ofNullable(trail),
                 dispatcher.shownTimeMillis(),
                 place.subscription().isRetention() && !lane.isPending(place.queueOffset()),

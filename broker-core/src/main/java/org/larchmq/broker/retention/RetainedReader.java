@@ -4,15 +4,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.StoredPayload;
-import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.state.Retention;
-import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.queue.Row;
 
-/** Reads the time and identity of retained messages, and tells when one step on the event loop has read enough. */
+/** Reads the time of retained messages, and tells when one step on the event loop has read enough. */
 @NullMarked
 final class RetainedReader {
     private static final int MESSAGES_PER_STEP = 2048;
@@ -36,14 +34,6 @@ final class RetainedReader {
         ByteBuffer payload = read(retention, priority, queueOffset);
         if (payload == null) return retention.blockOf(priority, queueOffset).latestMillis();
         return StoredPayload.timeMillis(payload, payload.position());
-    }
-
-    boolean hasId(Retention retention, int priority, long queueOffset, MessageId id) {
-        ByteBuffer payload = read(retention, priority, queueOffset);
-        if (payload == null) return false;
-        int at = StoredPayload.messageAt(payload, payload.position());
-        return MessageLayout.sequence(payload, at) == id.sequence()
-                && MessageLayout.producerId(payload, at) == id.producerId();
     }
 
     private @Nullable ByteBuffer read(Retention retention, int priority, long queueOffset) {

@@ -94,7 +94,7 @@ public final class RetentionManager {
     }
 
     private boolean isSet(Destination destination, DestinationSetting<Long> setting) {
-        return policy.isSet(setting) && policy.of(destination, setting) != NO_LIMIT;
+        return (policy.isSet(setting) || destination.isTraceTopic()) && policy.of(destination, setting) != NO_LIMIT;
     }
 
     private boolean tryToSwitch(Destination destination) {

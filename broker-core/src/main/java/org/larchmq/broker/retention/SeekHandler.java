@@ -13,6 +13,7 @@ import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.RetentionEntry.SubscriptionRewound;
@@ -52,6 +53,7 @@ public final class SeekHandler {
     private final Backlogs backlogs;
     private final Guard guard;
     private final OwedWork owed;
+    private final Finder finder;
     private final Function<Subscription, List<BrokerSession>> consumingSessions;
     private int running;
 
@@ -63,6 +65,7 @@ public final class SeekHandler {
             Backlogs backlogs,
             Guard guard,
             OwedWork owed,
+            Finder finder,
             Function<Subscription, List<BrokerSession>> consumingSessions) {
         this.shard = shard;
         this.dispatcher = dispatcher;
@@ -70,6 +73,7 @@ public final class SeekHandler {
         this.backlogs = backlogs;
         this.guard = guard;
         this.owed = owed;
+        this.finder = finder;
         this.consumingSessions = consumingSessions;
     }
 
@@ -115,8 +119,8 @@ public final class SeekHandler {
                         ErrorCode.LIMIT_REACHED, MAX_RUNNING + " seeks are already running; try again later");
             }
             Seek seek = new Seek(request, client);
+            seek.start();
             running++;
-            shard.cycle().later(seek::step);
             return seek.result;
         } catch (ProtocolException e) {
             return CompletableFuture.failedFuture(e);
@@ -140,6 +144,22 @@ public final class SeekHandler {
             this.subscription = MessageSources.resolve(shard.state(), request.source());
             this.retention = MessageSources.retentionOf(subscription.destination());
             this.search = new SeekSearch(retention, request.to());
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+        void start() {
+            if (!(request.to() instanceof SeekRequest.AtMessage message)) {
+                shard.cycle().later(this::step);
+                return;
+            }
+            finder.findRetained(retention.destination(), message.id()).whenComplete((found, failure) -> {
+                if (failure != null) {
+                    fail(Finder.refusalFor(failure));
+                    return;
+                }
+                found.ifPresent(search::messageIsAt);
+                shard.cycle().later(this::step);
+            });
         }
 
         void step() {

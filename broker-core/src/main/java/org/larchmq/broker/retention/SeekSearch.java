@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
@@ -43,10 +43,12 @@ final class SeekSearch {
      */
     boolean advance(RetainedReader reader, long nowMillis) {
         if (position instanceof SeekRequest.AtMessage message) {
-            if (messagePriority == NONE && !findMessage(reader, message.id())) return false;
+
             if (messagePriority == NONE || !retention.retains(messagePriority, queueOffsets[messagePriority])) {
                 throw outOfRange("message " + message.id(), nowMillis);
             }
+            if (fromMillis == Long.MIN_VALUE)
+                fromMillis = reader.timeMillis(retention, messagePriority, queueOffsets[messagePriority]);
         } else if (position instanceof SeekRequest.AtTime
                 && (fromMillis < retention.sinceMillis() || fromMillis > nowMillis)) {
             throw outOfRange(Instant.ofEpochMilli(fromMillis).toString(), nowMillis);
@@ -57,23 +59,10 @@ final class SeekSearch {
         return true;
     }
 
-    /** Returns whether the scan has ended, with or without a match. */
-    private boolean findMessage(RetainedReader reader, MessageId id) {
-        while (priority < Destination.PRIORITIES && !reader.isSpent()) {
-            long offset = retention.next(priority, queueOffsets[priority]);
-            if (offset == retention.endOffset(priority)) {
-                queueOffsets[priority++] = 0;
-            } else if (reader.hasId(retention, priority, offset, id)) {
-                queueOffsets[priority] = offset;
-                fromMillis = reader.timeMillis(retention, priority, offset);
-                messagePriority = priority;
-                priority = 0;
-                return true;
-            } else {
-                queueOffsets[priority] = offset + 1;
-            }
-        }
-        return priority == Destination.PRIORITIES;
+    /** Sets where the message of an {@link SeekRequest.AtMessage} is. Call before {@link #advance}. */
+    void messageIsAt(Finder.Retained found) {
+        messagePriority = found.priority();
+        queueOffsets[messagePriority] = found.queueOffset();
     }
 
     /** Returns whether the offset of the current priority is known. */

@@ -16,6 +16,7 @@ import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ExpiryIndex;
 import org.larchmq.broker.state.Lane;
@@ -277,6 +278,7 @@ public final class ExpirySweep {
     }
 
     private void settle(Subscription subscription, int priority) {
+        dispatcher.tracer().record(TraceEvent.Type.EXPIRED, subscription, priority, next, inMemory, "");
         if (!inMemory && subscription.isDurable()) {
             expired.computeIfAbsent(subscription, key -> new OffsetRanges()).add(next);
             return; // counted when the log has taken the entry

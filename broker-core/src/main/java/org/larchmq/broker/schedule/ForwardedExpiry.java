@@ -15,6 +15,7 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -175,6 +176,7 @@ public final class ForwardedExpiry {
             var message = new WaitingMessage(queue.onlySubscription(), lane.priority(), offset, false);
             if (dispatcher.expired().isKept(message, dispatcher))
                 return dispatcher.expired().keep(message);
+            dispatcher.trace(TraceEvent.Type.EXPIRED, message, "expiry.timeToLive");
             settling.settle(message);
             discarded++;
             return true;

@@ -8,6 +8,7 @@ import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.MessageEntry.MessageUnwanted;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Traffic;
@@ -52,6 +53,18 @@ public final class MessageWriter {
         long producerId = message.producerId();
         if (message.isTracked()) appendFor(client, producerId, new MessageUnwanted(producerId, message.sequence()));
         topic.count(Traffic.Event.IN, 1);
+        dispatcher.tracer().record(TraceEvent.Type.DROPPED, topic, message, "no subscription selects it");
+    }
+
+    /** Traces a message that is accepted without a log entry. */
+    void acceptedInMemory(Destination destination, MessageRef message) {
+        if (!dispatcher.tracer().isOn()) return;
+        if (destination.subscriptions().isEmpty()
+                && state.patterns().matching(destination).isEmpty()) {
+            dispatcher.tracer().record(TraceEvent.Type.DROPPED, destination, message, "the topic has no subscriptions");
+        } else {
+            dispatcher.tracer().record(TraceEvent.Type.STORED, destination, message, "in memory");
+        }
     }
 
     /** Stores a message that becomes visible at its delivery time. */

@@ -89,6 +89,7 @@ public final class SessionSends {
         boolean isKept = state.keepInMemory(
                 destination, message.buffer(), message.at(), message.size(), log.endOffset(), client.publisher());
         if (isKept && message.isTracked()) state.duplicates().keptInMemoryBy(message.producerId(), client.user());
+        if (isKept) writer.acceptedInMemory(destination, message);
         return isKept;
     }
 

@@ -215,4 +215,7 @@ public interface BrokerSession {
 
     /** The session is over, however: what it held goes back. Repeating it is harmless. */
     void ended();
+
+    /** Answers with one page of the messages that have an id, key or correlation id. @param after empty at first */
+    void find(int requestId, String key, String after);
 }

@@ -132,6 +132,9 @@ public final class DestinationSettings {
             "Maximum size of the messages kept for replay, for example 10GiB. Retention is off if both settings are none.",
             text -> text.equals("none") ? NO_LIMIT : positive(Units.sizeBytes(text))));
 
+    public static final DestinationSetting<Boolean> TRACE = add(new DestinationSetting<>(
+            "trace", "off", "on: record what happens to each message, for `larchmq message trace`.", TextValues::bool));
+
     private static final List<DestinationSetting<?>> ALL = Collections.unmodifiableList(TABLE);
 
     private DestinationSettings() {}

@@ -26,6 +26,8 @@ import org.larchmq.broker.door.AccessReview;
 import org.larchmq.broker.door.Door;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.find.ClientFinds;
+import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
@@ -54,6 +56,7 @@ import org.larchmq.broker.topology.PatternLifecycle;
 import org.larchmq.broker.topology.RedeliveryPolicy;
 import org.larchmq.broker.topology.TopicSubscriptions;
 import org.larchmq.broker.topology.Topology;
+import org.larchmq.broker.trace.TracePublisher;
 import org.larchmq.broker.transaction.BranchReturns;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.Transactions;
@@ -95,6 +98,7 @@ public final class Shard {
     private final Budgets budgets;
     private final Door door;
     private final Backlogs backlogs;
+    private final TracePublisher traces;
     private final PatternLifecycle patterns;
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
@@ -154,13 +158,18 @@ public final class Shard {
                 settings.limits().maxMessageBytes(),
                 store.logSettings().maxEntryBytes());
         Sessions sessions = new Sessions();
+        this.traces = new TracePublisher(core, destinations::traceTopic);
+        configureTracing();
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
-        rooms.settings().onChange(backlogs::settingsChanged);
         rooms.settings().onChangeOf(name -> {
             retention.settingChanged(name);
             forwardedExpiry.schedule();
+        });
+        rooms.settings().onChange(() -> {
+            backlogs.settingsChanged();
+            configureTracing();
         });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
@@ -196,6 +205,7 @@ public final class Shard {
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
         Guard guard = new Guard(core, settings.authenticator().access(), backlogs, destinationPolicy);
+        Finder finder = new Finder(core, dispatcher, destinationPolicy, checkpointer.indexer(), traces);
         return new Rooms(
                 core,
                 guard,
@@ -207,7 +217,14 @@ public final class Shard {
                 new Halves(core, settings.transactional(), admission, delayed, redeliveryRules),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
                 new Scheduling(core, delayed, guard),
-                new SeekHandler(core, dispatcher, destinationPolicy, backlogs, guard, owed, sessions::consuming));
+                new SeekHandler(
+                        core, dispatcher, destinationPolicy, backlogs, guard, owed, finder, sessions::consuming),
+                finder,
+                new ClientFinds(finder, guard.access()));
+    }
+
+    private void configureTracing() {
+        dispatcher.tracer().configure(destinationPolicy, traces, core.journal());
     }
 
     /** Goes on with what recovery found. First of all. */
@@ -288,6 +305,7 @@ public final class Shard {
 
     /** First step of an orderly stop: no more batches begin. False when the shard has failed already. */
     public boolean quiesce() {
+        traces.flush();
         return cycle.quiesce();
     }
 

@@ -20,6 +20,9 @@ public final class Destination {
     /** JMS priorities 0 to 9. */
     public static final int PRIORITIES = 10;
 
+    /** The reserved topic that retains trace events. */
+    public static final String TRACE_TOPIC = "$larchmq.trace";
+
     /** Added to the kind in a record. */
     private static final int PATTERN_FLAG = 0x80;
 
@@ -208,7 +211,7 @@ public final class Destination {
     /** Counts messages for the statistics of this destination and of the broker. */
     public void count(Traffic.Event event, long messages) {
         if (traffic == null) {
-            if (inventory == null || !inventory.isCounting()) return;
+            if (inventory == null || !inventory.isCounting() || isTraceTopic()) return;
             traffic = new Traffic();
         }
         traffic.add(event, messages);
@@ -246,5 +249,13 @@ public final class Destination {
     /** Whether this queue has the messages of a destination whose name repair has given up. */
     public boolean isStandIn() {
         return name.startsWith(STAND_IN_PREFIX) && name.equals(STAND_IN_PREFIX + id);
+    }
+
+    public static boolean isTraceTopic(boolean isTopic, String name) {
+        return isTopic && name.equals(TRACE_TOPIC);
+    }
+
+    public boolean isTraceTopic() {
+        return isTraceTopic(isTopic(), name);
     }
 }

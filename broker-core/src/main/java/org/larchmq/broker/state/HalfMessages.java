@@ -185,6 +185,20 @@ public final class HalfMessages implements StatePart {
         return found;
     }
 
+    /** Visits the messages of the half that begins with an id. */
+    public void forEach(long producerId, long sequence, UndecidedVisitor visitor) {
+        for (int index = 0; ; index++) {
+            int slot = slotOf(producerId, sequence, index);
+            if (slot == SlotIndex.NONE) return;
+            HalfMessage message = rows.get(slot);
+            visitor.message(
+                    message.destinationId(),
+                    message.physicalOffset(),
+                    message.entryBytes(),
+                    message.deliverAtMillis() != 0);
+        }
+    }
+
     private static StoredHalf stored(HalfMessage message) {
         return new StoredHalf(
                 message.producerId(),

@@ -110,6 +110,21 @@ public final class OpenTransactions implements StatePart {
         return indexOf(of(place.transactionId), place.physicalOffset) >= 0;
     }
 
+    /** Whether a prepared branch has the message. */
+    public boolean isPrepared(StagedPlace place) {
+        return branches.of(place.transactionId) != null && contains(place);
+    }
+
+    /** Visits the messages of an open transaction or a prepared branch. */
+    public void forEach(long transactionId, UndecidedVisitor visitor) {
+        for (StagedMessage message : of(transactionId))
+            visitor.message(
+                    message.destinationId(),
+                    message.physicalOffset(),
+                    message.entryBytes(),
+                    message.deliverAtMillis() != 0);
+    }
+
     /** They are asked for in turn, so the search begins where the last one ended. */
     private int indexOf(List<StagedMessage> staged, long physicalOffset) {
         for (int i = 0; i < staged.size(); i++) {

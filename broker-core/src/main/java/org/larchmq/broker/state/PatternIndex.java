@@ -79,8 +79,11 @@ public final class PatternIndex {
 
     /** Returns the patterns that get a destination's messages; none unless it is a permanent topic. */
     public List<Destination> matching(@Nullable Destination topic) {
-        if (byName.isEmpty() || topic == null || topic.kind() != DestinationKind.TOPIC || topic.isPattern())
-            return List.of();
+        if (byName.isEmpty()
+                || topic == null
+                || topic.kind() != DestinationKind.TOPIC
+                || topic.isPattern()
+                || topic.isTraceTopic()) return List.of();
         return matchesByTopic.computeIfAbsent(topic, this::match);
     }
 

@@ -55,6 +55,7 @@ public final class Destinations {
      * @return false when it exists already
      */
     public boolean declare(boolean isTopic, String name) {
+        checkNotReserved(isTopic, name);
         if (state.find(isTopic, Names.checkName(name)) != null) return false;
         if (TemporaryDestinations.isReserved(name)) {
             throw new ProtocolException(
@@ -98,5 +99,18 @@ public final class Destinations {
                     "there are already " + limit
                             + " destinations, the maximum (limits.maxDestinations); delete some or raise it");
         }
+    }
+
+    /** Returns the topic for trace events, created when it is missing, whatever the limits. */
+    public Destination traceTopic() {
+        Destination existing = state.find(true, Destination.TRACE_TOPIC);
+        return existing != null ? existing : create(DestinationKind.TOPIC, Destination.TRACE_TOPIC);
+    }
+
+    static void checkNotReserved(boolean isTopic, String name) {
+        if (!Destination.isTraceTopic(isTopic, name)) return;
+        throw new ProtocolException(
+                ErrorCode.INVALID_DESTINATION,
+                "the topic '" + name + "' is reserved for trace events; read them with 'larchmq message trace'");
     }
 }

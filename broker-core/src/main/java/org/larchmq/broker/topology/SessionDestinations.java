@@ -107,6 +107,7 @@ public final class SessionDestinations {
      * @throws ProtocolException when the user may not, or there is no such destination
      */
     public Destination resolve(Permission use, DestinationKind kind, String name) {
+        Destinations.checkNotReserved(kind.isTopic(), name);
         Destination existing = state.find(kind.isTopic(), Names.checkName(name));
         if (existing != null
                 && (!kind.isTemporary() || existing.kind().isTemporary() || guard.allows(use, existing.kind(), name))) {

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.commit.Checkpoints;
+import org.larchmq.broker.find.Indexer;
 import org.larchmq.broker.loop.Alarm;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -43,6 +44,7 @@ public final class Checkpointer implements Checkpoints {
     private final Executor checkpointThread;
     private final SegmentDeletion deletion;
     private final Alarm alarm;
+    private final Indexer indexer;
     private final Consumer<RuntimeException> failed;
 
     private final Map<CatalogKey, byte[]> puts = new HashMap<>();
@@ -91,6 +93,7 @@ public final class Checkpointer implements Checkpoints {
         this.deletion = new SegmentDeletion(store.log(), clock, loop, checkpointThread);
         this.alarm = new Alarm(loop, clock::nanoTime, WHEN_FULL_MILLIS, this::wake);
         this.failed = failed;
+        this.indexer = new Indexer(store.log(), store.logSettings().segmentSizeBytes(), loop, checkpointThread);
         this.stateOffset = store.log()::endOffset;
         this.lastNanos = clock.nanoTime();
         this.lastLookNanos = lastNanos - LOOK_WHEN_FULL_NANOS;
@@ -222,6 +225,7 @@ public final class Checkpointer implements Checkpoints {
     @Override
     public void safeUpTo(long logOffset) {
         safeOffset = logOffset;
+        indexer.safeUpTo(logOffset);
         writeIfSafe();
     }
 
@@ -284,6 +288,7 @@ public final class Checkpointer implements Checkpoints {
         long unneededBefore = unneededBefore();
         deletedBefore = deletion.stepTowards(unneededBefore);
         hasMoreToDelete = deletedBefore < unneededBefore;
+        indexer.segmentsDeleted();
     }
 
     /** What could not be moved may have room by now, though nobody has written anything. */
@@ -338,5 +343,10 @@ public final class Checkpointer implements Checkpoints {
                     "LMQ107 The last checkpoint could not be written; the next start replays more of the log: {}",
                     e.getMessage());
         }
+    }
+
+    /** The key index, which shares the checkpoint thread and likewise outlives a change of role. */
+    public Indexer indexer() {
+        return indexer;
     }
 }

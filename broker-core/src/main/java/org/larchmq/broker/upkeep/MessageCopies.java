@@ -18,6 +18,7 @@ import org.larchmq.broker.journal.MessageEntry.StagedMoved;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages.StoredHalf;
 import org.larchmq.broker.state.Lane;
@@ -102,6 +103,9 @@ final class MessageCopies {
             // such a one is never handed out (7.9), and might be taken for a younger message at its new place
             boolean older = StoredPayload.wasDelayedBefore(subscription.beganAt(), stored, 0, row.physicalOffset());
             boolean isAvailable = dispatcher.isAvailable(subscription, lane.priority(), place, false);
+            if (expired && !lost && !older && isAvailable) {
+                dispatcher.tracer().record(TraceEvent.Type.EXPIRED, subscription, lane.priority(), place, false, "");
+            }
             if ((lost || expired || older) && isAvailable) settle(subscription, lane.priority(), place);
         }
         if (!stillWaits(message)) return;

@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.larchmq.broker.bulk.MessageChanges;
 import org.larchmq.broker.bulk.MessageChanges.Change;
+import org.larchmq.broker.find.Searches;
 import org.larchmq.broker.model.ReferenceModel.Copy;
 import org.larchmq.broker.model.ReferenceModel.Dest;
 import org.larchmq.broker.model.ReferenceModel.Filter;
@@ -17,9 +20,12 @@ import org.larchmq.broker.model.ReferenceModel.Msg;
 import org.larchmq.broker.model.ReferenceModel.Sub;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
+import org.larchmq.broker.session.DeliveryStatus;
+import org.larchmq.broker.session.Found;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.session.TraceEvent;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Reply;
@@ -73,6 +79,8 @@ final class ModelRun {
     private SimulatedBroker broker;
     private SimulatedClient producer;
     private int lastNumber;
+    /** By message number. */
+    private final Map<Integer, Integer> deliveryCounts = new TreeMap<>();
 
     /** A transacted JMS session with one open consumer. */
     private static final class Session {
@@ -116,6 +124,7 @@ final class ModelRun {
                 new Action(8, this::changeMessages),
                 new Action(4, this::changeSetting),
                 new Action(4, this::seek),
+                new Action(8, this::findAndTrace),
                 new Action(3, this::waitForDays),
                 new Action(1, this::crash));
     }
@@ -147,6 +156,10 @@ final class ModelRun {
     }
 
     private void configure() {
+        broker.administer(admin -> admin.changes().set("topic://" + Destination.TRACE_TOPIC, "retention.time", "none"));
+        for (String all : List.of("queue://#", "topic://#")) {
+            broker.administer(admin -> admin.changes().set(all, "trace", Boolean.toString(isTraced())));
+        }
         for (String name : List.of("DLQ", "orders", "retry")) create(new Dest(name, false));
         for (String name : List.of("prices.eur", "prices.usd", ALL_PRICES, "rates.*")) create(new Dest(name, true));
         for (Dest dest : model.destinations.values()) {
@@ -220,6 +233,7 @@ final class ModelRun {
         long expires = oneIn(4) ? model.nowMillis + TIME_TO_LIVE : ReferenceModel.NONE;
         String sentTo = to.name.replaceAll("[*#]", "t" + lastNumber % 3);
         Msg msg = new Msg(++lastNumber, sentTo, tag, group, priority, persistent, due, expires);
+        deliveryCounts.put(msg.number(), 0);
         history.add("send to " + to + " " + msg);
         return msg;
     }
@@ -354,6 +368,7 @@ final class ModelRun {
                 .orElseThrow(() -> new AssertionError("got " + got + " instead of one of " + allowed));
         if (copy.attempts > 0) assertThat(delivery.count()).isEqualTo(copy.attempts + 1);
         copy.holder = session;
+        deliveryCounts.merge(copy.msg.number(), 1, Integer::sum);
         session.received.add(copy);
         session.deliveries.add(new long[] {session.consumerId, delivery.sequence(), 1});
         session.lastSequence = delivery.sequence();
@@ -464,6 +479,34 @@ final class ModelRun {
         broker.administer(admin -> admin.seek(request));
         model.seek(sub, from);
         open(sub);
+    }
+
+    private boolean isTraced() {
+        return seed % 2 == 0;
+    }
+
+    /** Looks up any message that was ever sent, whether it was rejected, is consumed or is still there. */
+    private void findAndTrace() {
+        if (deliveryCounts.isEmpty()) return;
+        int number = pick(deliveryCounts.keySet());
+        String id = "ID:7-" + number;
+        history.add("find " + id);
+        List<String> found = new ArrayList<>();
+        for (Found each : Searches.find(broker, id)) {
+            if (each.state() == Found.MessageState.DELAYED) found.add("delayed");
+            // the model has no retention for the topics behind a pattern
+            if (each.message().retained() && !each.destination().matches(".*\\.t\\d"))
+                found.add(each.destination() + "/retention");
+            for (DeliveryStatus status : each.subscriptions()) {
+                if (status.state() == DeliveryStatus.Progress.SETTLED) continue;
+                found.add(each.destination() + "/" + status.name()
+                        + (status.holder().isEmpty() ? "" : " held"));
+            }
+        }
+        assertThat(found).containsExactlyInAnyOrderElementsOf(model.whereIs(number));
+        assertThat(Searches.trace(broker, id))
+                .filteredOn(event -> event.type() == TraceEvent.Type.DELIVERED)
+                .hasSize(isTraced() ? deliveryCounts.get(number) : 0);
     }
 
     private void waitForDays() {

@@ -336,6 +336,20 @@ final class ReferenceModel {
         covered(to.dest.isPattern() ? "redriven to a pattern" : "redriven");
     }
 
+    List<String> whereIs(int number) {
+        Stream<String> copies = Stream.concat(
+                        subs(), destinations.values().stream().map(dest -> dest.retention))
+                .flatMap(sub -> sub.copies.stream())
+                .filter(copy -> copy.msg.number == number)
+                .map(copy -> copy.sub + (copy.holder == null ? "" : " held"));
+        return Stream.concat(
+                        copies,
+                        scheduled.stream()
+                                .filter(each -> each.msg.number == number)
+                                .map(each -> "delayed"))
+                .toList();
+    }
+
     // ---- time and crashes
 
     /** Applies what the broker does in the background until this time. */

@@ -1,6 +1,8 @@
 package org.larchmq.broker.shard;
 
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.larchmq.message.MessageLayout;
 
 /** A message that a test is about to send: persistent, of priority 4 and with a small body, unless the test says otherwise. */
@@ -13,6 +15,7 @@ public final class Draft {
     private long clockErrorMillis;
     private String key;
     private String tag;
+    private final Map<String, String> properties = new LinkedHashMap<>();
 
     public Draft persistent(boolean isPersistent) {
         persistent = isPersistent;
@@ -56,6 +59,11 @@ public final class Draft {
         return this;
     }
 
+    public Draft property(String name, String value) {
+        properties.put(name, value);
+        return this;
+    }
+
     public byte[] encode(long number, long nowMillis) {
         long expiration = timeToLiveMillis == 0 ? 0 : nowMillis + timeToLiveMillis;
         long due = delayMillis == 0 ? 0 : nowMillis + delayMillis;
@@ -63,6 +71,7 @@ public final class Draft {
                 SimulatedClient.message(7, number, new byte[bodyBytes], persistent, priority, expiration, tag, due);
         ByteBuffer.wrap(message).putLong(MessageLayout.TIMESTAMP, nowMillis + clockErrorMillis);
         if (tag != null) message = SimulatedClient.tagged(tag, message);
+        for (var each : properties.entrySet()) message = SimulatedClient.with(each.getKey(), each.getValue(), message);
         return key == null ? message : SimulatedClient.keyed(key, message);
     }
 }

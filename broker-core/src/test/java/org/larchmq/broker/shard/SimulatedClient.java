@@ -584,7 +584,8 @@ public final class SimulatedClient implements SessionOutput {
         return tagged;
     }
 
-    private static byte[] with(String name, String value, byte[] message) {
+    /** The same message with a string property. */
+    public static byte[] with(String name, String value, byte[] message) {
         ByteBuffer before = ByteBuffer.wrap(message);
         int propertiesAt = MessageLayout.propertiesAt(before, 0);
         int bodyAt = MessageLayout.bodyAt(before, 0);

@@ -6,13 +6,16 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import jakarta.jms.ResourceAllocationRuntimeException;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.session.ExtensionAccess;
+import org.larchmq.message.ErrorCode;
 
 /**
  * The extensions that need more than a message property. Reached from any session, context or connection of LarchMQ,
@@ -22,6 +25,8 @@ import org.larchmq.jms.internal.session.ExtensionAccess;
  * may be used by any thread.
  */
 public final class LarchExtensions {
+    private static final int MAX_FOUND = 10_000;
+
     private final Way way;
 
     private LarchExtensions(Way way) {
@@ -146,6 +151,37 @@ public final class LarchExtensions {
                 Unchecked.get(topic::getTopicName),
                 subscription,
                 clientId == null ? "=" : "=" + clientId);
+    }
+
+    /**
+     * Finds pending, delayed, undecided, dead and retained messages in the destinations that this user may browse.
+     *
+     * @param key a JMSMessageID, one of the {@link LarchMessages#keys keys} of a message, or a JMSCorrelationID
+     * @throws ResourceAllocationRuntimeException if more than 10,000 messages match; use {@link #find(String, String)}
+     */
+    public List<FoundMessage> find(String key) {
+        List<FoundMessage> found = new ArrayList<>();
+        String next = "";
+        do {
+            FoundMessage.Page page = find(key, next);
+            found.addAll(page.messages());
+            if (found.size() > MAX_FOUND) {
+                throw Unchecked.of(JmsErrors.refused(
+                        ErrorCode.LIMIT_REACHED,
+                        "more than " + MAX_FOUND + " messages match; read them in pages with find(key, after)"));
+            }
+            next = page.next();
+        } while (!next.isEmpty());
+        return List.copyOf(found);
+    }
+
+    /**
+     * Returns one page of {@link #find(String)}.
+     *
+     * @param after empty for the first page, then {@code next()} of the previous one
+     */
+    public FoundMessage.Page find(String key, String after) {
+        return FoundMessage.Page.parse(with(access -> access.find(key, after)));
     }
 
     /** Work with a session of LarchMQ. */

@@ -77,6 +77,11 @@ final class Requests {
         int requestId = in.getInt();
         String text = in.getShortString();
         in.end();
+        String[] words = text.split(" ", 3);
+        if (words.length == 3 && words[0].equals("find")) { // continuation, key
+            session.broker().find(requestId, words[2], words[1]);
+            return;
+        }
         if (text.startsWith(SeekRequest.COMMAND)) {
             seek(session.broker(), requestId, text);
             return;

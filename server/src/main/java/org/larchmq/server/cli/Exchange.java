@@ -19,7 +19,10 @@ import picocli.CommandLine;
 /** Calls operations for a command, and tells the person what came of them. Each method returns the exit code. */
 record Exchange(AdminClient client, CommandLine command, Output output) {
     int show(String operation, Map<String, Object> arguments) throws IOException {
-        Map<String, Object> answer = client.call(operation, arguments);
+        return print(client.call(operation, arguments));
+    }
+
+    int print(Map<String, Object> answer) {
         output.print(command.getOut(), answer);
         if (output.isForPeople() && answer.get("next") instanceof String next && !next.isEmpty()) {
             String more = answer.containsKey("total")

@@ -94,11 +94,12 @@ public final class Gateway {
         return services.access().rules().consoleRole(caller.user());
     }
 
-    /** A temporary destination belongs to its connection, whatever pattern its name happens to match. */
+    /** A temporary destination belongs to its connection, and trace events to their destinations, whatever pattern matches the name. */
     private static void refuseTemporaries(Call call) {
         for (Operation.Need need : call.operation().needs()) {
             Address named = call.get(need.on());
-            if (call.read(shard -> shard.listings().isTemporary(named.isTopic(), named.name())))
+            if (call.read(shard -> shard.listings().isTemporary(named.isTopic(), named.name())
+                    || shard.listings().isTraceTopic(named.isTopic(), named.name())))
                 throw refusal(call, call.operation().role(), List.of());
         }
     }

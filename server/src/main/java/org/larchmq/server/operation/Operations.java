@@ -10,6 +10,7 @@ public final class Operations {
                     DestinationOperations.all(),
                     ReplayOperations.all(),
                     MessageOperations.all(),
+                    FindOperations.all(),
                     JobOperations.all(),
                     ClientOperations.all(),
                     PendingOperations.all(),

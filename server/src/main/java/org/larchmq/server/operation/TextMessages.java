@@ -3,9 +3,11 @@ package org.larchmq.server.operation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Map;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageKeys;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Values;
@@ -48,6 +50,15 @@ final class TextMessages {
             if (bytes > 0 && bytes <= GroupId.MOST_BYTES) return value.toString();
             throw AdminError.BAD_REQUEST.because(
                     "the property " + name + " has " + bytes + " bytes", "give 1 to " + GroupId.MOST_BYTES);
+        }
+        if (name.equals(MessageKeys.PROPERTY)) {
+            String[] keys = value.toString().strip().split("\\s+");
+            if (keys.length <= MessageKeys.MAX_WORDS
+                    && Arrays.stream(keys).allMatch(key -> key.getBytes(UTF_8).length <= GroupId.MOST_BYTES))
+                return value.toString();
+            throw AdminError.BAD_REQUEST.because(
+                    "the property " + name + " has too many keys, or one that is too long",
+                    "give up to " + MessageKeys.MAX_WORDS + " keys of up to " + GroupId.MOST_BYTES + " bytes");
         }
         if (name.startsWith("JMS") || !name.matches("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*")) {
             throw AdminError.BAD_REQUEST.because(

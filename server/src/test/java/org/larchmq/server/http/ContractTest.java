@@ -186,6 +186,10 @@ class ContractTest {
         ok("destination/set", "destination", "archive", "setting", "retention.time", "value", "1h");
         assertThat(first("destination/retention")).containsEntry("destination", "queue://archive");
         ok("seek", "destination", "archive", "to", "beginning");
+        ok("destination/set", "destination", "archive", "setting", "trace", "value", "on");
+        ok("message/send", "destination", "archive", "text", "x", "properties", Map.of("JMS_LARCH_KEYS", "k1"));
+        assertThat(first("message/find", "key", "k1")).containsEntry("state", "pending");
+        assertThat(first("message/trace", "id", "k1")).containsEntry("event", "stored");
         ok("destination/delete", "destination", "archive");
     }
 

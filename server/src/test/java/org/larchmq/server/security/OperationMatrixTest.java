@@ -39,7 +39,7 @@ class OperationMatrixTest {
             operator | manage       | destination pause, destination resume, destination purge, seek
             operator | create       | destination create
             operator | delete       | destination delete
-            operator | browse       | message browse, message show, message body
+            operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
             operator | consume      | message delete
             operator | consume,send | message move
@@ -116,6 +116,8 @@ class OperationMatrixTest {
             for (var parameter : operation.parameters()) {
                 if (parameter.isRequired()) arguments.put(parameter.name(), VALUES.getOrDefault(parameter.name(), "x"));
             }
+            // without a destination, a search is allowed and shows only what the caller may browse
+            if (operation.name().matches("message (find|trace)")) arguments.put("destination", "x");
             for (Matrix.Column column : Matrix.COLUMNS) {
                 boolean expected =
                         column.role().includes(ConsoleRole.named(row[0])) || !row[1].isEmpty() && column.has(row[1]);
@@ -142,6 +144,8 @@ class OperationMatrixTest {
         String line = operation.name() + " " + String.join(" ", arguments.values()) + " --context " + user;
         if (operation.effect() == Operation.Effect.DESTROYS) line += " --yes";
         if (operation.name().equals("seek")) line = line.replace(" beginning", " --to beginning");
+        if (operation.name().matches("message (find|trace)"))
+            line = line.replace(" x --context", " --destination x --context");
         if (operation.name().equals("user set")) line += " --limit connections=1";
         AdministeredBroker.Ran ran = AdministeredBroker.run(line.split(" +"));
         String what = line + ": " + ran;

@@ -397,4 +397,14 @@ public final class CommitLog implements AutoCloseable {
         failure.check();
         if (!recovered) throw new IllegalStateException("recover must be called first");
     }
+
+    /** Makes the key index of this log. Use one at a time. */
+    public LogIndex index(LogIndex.KeyExtractor extractor) {
+        return new LogIndex(disk, files, extractor);
+    }
+
+    /** False once the log is closed or has failed. Any thread. */
+    public boolean isOpen() {
+        return !failure.isSet();
+    }
 }

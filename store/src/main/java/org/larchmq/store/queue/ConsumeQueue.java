@@ -25,6 +25,7 @@ public final class ConsumeQueue {
     private static final int ROWS = PageFormat.ROWS_PER_PAGE;
     private static final int SNAPSHOT_VERSION = 2, SNAPSHOT_HEADER_BYTES = 36, SNAPSHOT_PAGE_BYTES = 20;
     private static final int PAGES_FORGOTTEN_AT_ONCE = 64;
+    private static final int PAGES_SEARCHED_AT_ONCE = 32;
     private static final int FIRST_TAIL_ROWS = 4;
     /** The physicalOffset of a row that nobody needs. */
     private static final long NOWHERE = PageIndex.NOWHERE;
@@ -97,6 +98,7 @@ public final class ConsumeQueue {
         long pageOffset = index.offset(page);
         int row = (int) (queueOffset - pageOffset);
         int pageId = pages.update(queueId, index.id(page), pageOffset, row, newPhysicalOffset);
+        index.maximum(page, Math.max(index.maximum(page), newPhysicalOffset));
         long ofAllRows = pages.minPhysicalOffset(queueId, pageId, pageOffset, 0);
         index.change(page, pageId, Math.min(newPhysicalOffset, Math.max(index.minimum(page), ofAllRows)));
     }
@@ -149,6 +151,42 @@ public final class ConsumeQueue {
             if (row.physicalOffset() < physicalOffset) return from;
         }
         return -1;
+    }
+
+    /** @param queueOffset of the row if it is found; otherwise where to continue, or 0 if there is no such row */
+    public record Lookup(boolean isFound, long queueOffset) {}
+
+    /**
+     * Searches backwards for the row that points at an entry. Reads a few pages at most.
+     *
+     * @param below {@link Long#MAX_VALUE}, or where the previous call said to continue
+     */
+    public Lookup findRow(long physicalOffset, long below) {
+        Row row = new Row();
+        for (long at = Math.max(startOffset, tailOffset); at < Math.min(below, endOffset()); at++) {
+            read(at, row);
+            if (row.physicalOffset() == physicalOffset) return new Lookup(true, at);
+        }
+        int pagesRead = 0;
+        for (int page = index.atOrAfter(below) - 1; page >= 0; page--) {
+            if (physicalOffset < index.minimum(page) || physicalOffset > index.maximum(page)) continue;
+            if (pagesRead++ == PAGES_SEARCHED_AT_ONCE) return new Lookup(false, index.endOffset(page));
+            long maximum = 0;
+            for (long at = Math.max(startOffset, index.offset(page)); at < index.endOffset(page); at++) {
+                read(at, row);
+                if (row.physicalOffset() == physicalOffset) return new Lookup(true, at);
+                if (row.physicalOffset() != NOWHERE) maximum = Math.max(maximum, row.physicalOffset());
+            }
+            index.maximum(page, maximum);
+        }
+        return new Lookup(false, 0);
+    }
+
+    private long maximumOfTail() {
+        long maximum = 0;
+        for (int row = 0; row < tailRows; row++)
+            maximum = Math.max(maximum, tail.getLong(row * PageFormat.ROW_BYTES + PageFormat.PHYSICAL_OFFSET));
+        return maximum;
     }
 
     /** Whether there is a row at a queueOffset: it was appended, and not given up. */
@@ -305,6 +343,7 @@ public final class ConsumeQueue {
     private void storeTail() {
         int pageId = pages.store(queueId, tailOffset, tail.array());
         index.add(pageId, tailOffset, RowBytes.minPhysicalOffset(tail, 0, ROWS));
+        index.maximum(index.count() - 1, maximumOfTail());
         tailOffset += ROWS;
         tailRows = 0;
     }

@@ -19,6 +19,7 @@ final class PageIndex {
     private int[] ids = NO_IDS;
     private long[] offsets = NO_OFFSETS; // queueOffset of the first row of each page, rising
     private long[] minima = NO_OFFSETS; // no row of the page that is needed stands before
+    private long[] maxima = NO_OFFSETS; // no row of the page stands after; NOWHERE until known, since it is not stored
     private int first; // array index of the first page
     private int end;
 
@@ -49,6 +50,7 @@ final class PageIndex {
         if (end == ids.length) makeRoom();
         ids[end] = id;
         offsets[end] = offset;
+        maxima[end] = NOWHERE;
         minima[end++] = minimum;
     }
 
@@ -56,6 +58,14 @@ final class PageIndex {
     void change(int page, int id, long minimum) {
         ids[first + page] = id;
         minima[first + page] = minimum;
+    }
+
+    long maximum(int page) {
+        return maxima[first + page];
+    }
+
+    void maximum(int page, long maximum) {
+        maxima[first + page] = maximum;
     }
 
     void removeFirst(int pages) {
@@ -106,13 +116,14 @@ final class PageIndex {
         System.arraycopy(ids, from, ids, to, pages);
         System.arraycopy(offsets, from, offsets, to, pages);
         System.arraycopy(minima, from, minima, to, pages);
+        System.arraycopy(maxima, from, maxima, to, pages);
     }
 
     /** Gives the memory of a drained queue back. */
     private void clear() {
         first = end = 0;
         ids = NO_IDS;
-        offsets = minima = NO_OFFSETS;
+        offsets = minima = maxima = NO_OFFSETS;
     }
 
     /** Moves the pages to the front when half of the arrays is free there, and has them grow otherwise. */
@@ -128,6 +139,7 @@ final class PageIndex {
         ids = newIds;
         offsets = newOffsets;
         minima = newMinima;
+        maxima = Arrays.copyOfRange(maxima, first, first + newIds.length);
         first = 0;
         end = count;
     }

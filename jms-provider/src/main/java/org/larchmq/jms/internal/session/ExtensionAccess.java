@@ -14,6 +14,8 @@ import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.send.BatchMessage;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageKeys;
+import org.larchmq.message.Names;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 
@@ -91,6 +93,20 @@ public final class ExtensionAccess {
         Frames.Reply reply = transport.call(session.connection().options().requestTimeoutMillis(), adminFrame(command));
         if (reply.code() != ErrorCode.OK) throw JmsErrors.refused(reply.code(), reply.text());
         return reply.name();
+    }
+
+    /** Asks for one page of a find. It is repeated after a failover. */
+    public String find(String key, String after) throws JMSException {
+        session.checkOpen();
+        if (key == null || key.isBlank() || key.length() > MessageKeys.MAX_KEY_BYTES || !Names.isText(key)) {
+            throw JmsErrors.illegalArgument("a search needs a message id, key or correlation id of 1 to "
+                    + MessageKeys.MAX_KEY_BYTES + " bytes");
+        }
+        if (after == null || !after.matches("[-\\w]{0,64}")) {
+            throw JmsErrors.illegalArgument("the continuation is invalid; pass \"\" or next() of the previous page");
+        }
+        session.connection().link().usable().require(5, "find");
+        return administer("find " + after + " " + key);
     }
 
     private static BiConsumer<Integer, ByteWriter> adminFrame(String command) {

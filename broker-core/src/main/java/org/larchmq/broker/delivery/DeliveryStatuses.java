@@ -1,0 +1,67 @@
+package org.larchmq.broker.delivery;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.deadletter.WaitingMessage;
+import org.larchmq.broker.session.DeliveryStatus;
+import org.larchmq.broker.session.DeliveryStatus.Progress;
+import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.state.Lane;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionTerms;
+
+/** Works out how far a subscription has got with a message. */
+@NullMarked
+public final class DeliveryStatuses {
+    private DeliveryStatuses() {}
+
+    /** Returns null if the subscription does not select the message. Shard thread only. */
+    public static @Nullable DeliveryStatus of(WaitingMessage message, Dispatcher dispatcher) {
+        Subscription subscription = message.subscription();
+        Feed feed = dispatcher.feed(subscription);
+        Lane lane = subscription.destination().lane(message.priority());
+        if (subscription.destination().isTopic()
+                && !dispatcher.isWorkUsedUp()
+                && !feed.handOver().isFor(lane, message.queueOffset(), message.inMemory())) return null;
+        Progress progress = progressOf(message, feed, dispatcher);
+        SubscriptionTerms terms = subscription.terms();
+        return new DeliveryStatus(
+                terms.name(),
+                terms.name().isEmpty() ? "" : terms.owner(),
+                progress,
+                message.cursor().attempts(message.queueOffset()),
+                progress == Progress.UNACKNOWLEDGED ? holderOf(message, feed) : "");
+    }
+
+    private static Progress progressOf(WaitingMessage message, Feed feed, Dispatcher dispatcher) {
+        long offset = message.queueOffset();
+        Cursor cursor = message.cursor();
+        if (cursor.isSettled(offset)) return Progress.SETTLED;
+        Handout handout = feed.handouts().of(message.priority(), message.inMemory());
+        if (!handout.isWithNobody(offset)) return Progress.UNACKNOWLEDGED;
+        if (!handout.isUnheld(offset)
+                || cursor.backOffs().readyAtMillis(offset) > dispatcher.clock().currentTimeMillis())
+            return Progress.RETRYING;
+        boolean isParked =
+                feed.keyed().parksKeys() && new Redeliveries(dispatcher).isSpent(message, cursor.attempts(offset));
+        return isParked ? Progress.PARKED : Progress.READY;
+    }
+
+    private static String holderOf(WaitingMessage message, Feed feed) {
+        return feed.holders()
+                .filter(consumer -> holds(consumer.held(), message))
+                .map(Consumer::describe)
+                .findFirst()
+                .orElse("an XA transaction");
+    }
+
+    private static boolean holds(HeldMessages held, WaitingMessage message) {
+        for (long sequence = held.firstSequence(); sequence < held.nextSequence(); sequence = held.after(sequence)) {
+            if (held.isHeld(sequence)
+                    && held.queueOffset(sequence) == message.queueOffset()
+                    && held.priority(sequence) == message.priority()
+                    && held.inMemory(sequence) == message.inMemory()) return true;
+        }
+        return false;
+    }
+}

@@ -1,0 +1,123 @@
+package org.larchmq.broker.trace;
+
+import java.time.Instant;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.BranchEntry;
+import org.larchmq.broker.journal.DueMessages;
+import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.HalfEntry;
+import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.MessageEntry;
+import org.larchmq.broker.journal.ScheduleEntry;
+import org.larchmq.broker.journal.TransactionEntry;
+import org.larchmq.broker.session.TraceEvent.Type;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Schedule;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.MessageRef;
+
+/** Derives the events on a message's way into its destination from the log entries that the leader appends. */
+@NullMarked
+final class EntryTracer implements Journal.Observer {
+    private final ShardState state;
+    private final Tracer tracer;
+
+    EntryTracer(ShardState state, Tracer tracer) {
+        this.state = state;
+        this.tracer = tracer;
+    }
+
+    @Override
+    public void beforeApply(Entry entry) {
+        if (entry instanceof MessageEntry.MessageStored stored) stored(stored);
+        else if (entry instanceof TransactionEntry.TransactionCommitted committed) committed(committed.transactionId());
+        else if (entry instanceof BranchEntry.BranchCommitted committed) committed(committed.transactionId());
+        else if (entry instanceof TransactionEntry.TransactionRolledBack rolledBack)
+            rolledBack(rolledBack.transactionId());
+        else if (entry instanceof BranchEntry.BranchRolledBack rolledBack) rolledBack(rolledBack.transactionId());
+        else if (entry instanceof ScheduleEntry.DelayDue due) due(due);
+        else if (entry instanceof ScheduleEntry.DelayCancelled cancelled) cancelled(cancelled);
+        else if (entry instanceof MessageEntry.MessageMoved moved) moved(moved);
+        else if (entry instanceof HalfEntry.HalfStored half) halfStored(half);
+        else if (entry instanceof HalfEntry.HalfDecided decided) halfDecided(decided);
+    }
+
+    private void stored(MessageEntry.MessageStored stored) {
+        Destination destination = state.destination(stored.destinationId());
+        if (destination == null || !tracer.isTraced(destination)) return;
+        String detail = stored.transactionId() == 0 ? "" : "in a transaction";
+        if (stored.queueOffset() == MessageEntry.DELAYED)
+            detail += (detail.isEmpty() ? "" : ", ") + dueAt(stored.message());
+        tracer.record(Type.STORED, destination, stored.message(), detail);
+    }
+
+    private static String dueAt(MessageRef message) {
+        return "due at " + Instant.ofEpochMilli(message.deliveryTimeMillis());
+    }
+
+    private void committed(long transactionId) {
+        state.openTransactions().forEach(transactionId, (destinationId, physicalOffset, entryBytes, isDelayed) -> {
+            if (!isDelayed) tracer.record(Type.VISIBLE, destinationId, physicalOffset, entryBytes, "committed");
+        });
+    }
+
+    private void rolledBack(long transactionId) {
+        state.openTransactions()
+                .forEach(
+                        transactionId,
+                        (destinationId, physicalOffset, entryBytes, isDelayed) ->
+                                tracer.record(Type.ROLLED_BACK, destinationId, physicalOffset, entryBytes, ""));
+    }
+
+    private void due(ScheduleEntry.DelayDue entry) {
+        for (DueMessages.Due due : entry.due().messages())
+            tracer.record(Type.VISIBLE, due.destinationId(), due.physicalOffset(), due.entryBytes(), "due");
+    }
+
+    private void cancelled(ScheduleEntry.DelayCancelled entry) {
+        for (var cancelled : entry.messages()) {
+            Schedule.DelayedPlace place = state.schedule().find(cancelled.producerId(), cancelled.sequence());
+            if (place == null) continue;
+            tracer.record(
+                    Type.DELETED,
+                    place.destinationId(),
+                    place.physicalOffset(),
+                    place.entryBytes(),
+                    "cancelled before it was due");
+        }
+    }
+
+    /** Relocation writes the same entry, with an unchanged time. */
+    private void moved(MessageEntry.MessageMoved moved) {
+        if (moved.place() >= 0) return;
+        MessageRef message = moved.message();
+        Schedule.DelayedPlace before = state.schedule().find(message.producerId(), message.sequence());
+        if (before == null
+                || before.dueMillis() == message.deliveryTimeMillis()
+                || before.dueMillis() == message.expirationMillis()) return;
+        tracer.record(Type.RESCHEDULED, state.destination(moved.holderId()), message, dueAt(message));
+    }
+
+    private void halfStored(HalfEntry.HalfStored half) {
+        if (half.formerOffset() != HalfEntry.NEW) return;
+        tracer.record(Type.STORED, state.destination(half.destinationId()), half.message(), "as a half message");
+    }
+
+    private void halfDecided(HalfEntry.HalfDecided decided) {
+        Type type = switch (decided.decision().outcome()) {
+            case COMMITTED -> Type.VISIBLE;
+            case ROLLED_BACK -> Type.ROLLED_BACK;
+            case DEAD_LETTERED -> Type.DEAD_LETTERED;
+        };
+        String detail = "decided by " + decided.decision().by().name().toLowerCase(Locale.ROOT);
+        state.halves()
+                .forEach(
+                        decided.producerId(),
+                        decided.sequence(),
+                        (destinationId, physicalOffset, entryBytes, isDelayed) -> {
+                            if (!isDelayed || type != Type.VISIBLE)
+                                tracer.record(type, destinationId, physicalOffset, entryBytes, detail);
+                        });
+    }
+}
