@@ -36,7 +36,7 @@ public final class SessionGuard {
     /** A client that repeats a forbidden request is paused after so many refusals. */
     private static final int REFUSALS_PER_PAUSE = 10;
 
-    private static final String RAISE = "have the limit raised with `larchmq user set`";
+    private static final String RAISE = "raise the quota with `larchmq user set`";
 
     private final Guard room;
     private final Foundation shard;
@@ -136,7 +136,7 @@ public final class SessionGuard {
         String remedy = limit == UserLimit.DESTINATIONS ? "delete or unsubscribe" : "close";
         return overLimit(
                 limit.toString(),
-                client.caller().who() + " is at the limit " + limit + "=" + account.limit(limit) + "; " + remedy
+                client.caller().who() + " has reached the quota " + limit + "=" + account.limit(limit) + "; " + remedy
                         + " some, or " + RAISE);
     }
 
@@ -237,7 +237,7 @@ public final class SessionGuard {
         if (isPaused || !account.hasRate() || account.aheadMillis() <= MAX_AHEAD_MILLIS) return null;
         return overLimit(
                 account.rates(),
-                client.caller().who() + " sends faster than the limit " + account.rates()
+                client.caller().who() + " sends faster than the quota " + account.rates()
                         + " allows; send again later, or " + RAISE);
     }
 

@@ -318,8 +318,8 @@ public final class Shard {
     boolean keep() {
         if (cycle.isDown() || cycle.isFlushing()) {
             LOG.error(
-                    "LMQ104 The stop is not in order, and the next start recovers: {}",
-                    cycle.isDown() ? "the shard has failed before" : "a flush of the log has not come to its end");
+                    "LMQ104 Shutdown was not graceful, and the next start runs crash recovery: {}",
+                    cycle.isDown() ? "the shard has failed before" : "a flush of the log has not completed");
             return false;
         }
         boolean nothingOwed = owed.finish();
@@ -346,7 +346,7 @@ public final class Shard {
     /** Another broker leads: nothing is taken, written or told any more, and what the log has may be taken back. */
     void depose() {
         cycle.down();
-        log.abandon(new IllegalStateException("another broker leads"));
+        log.abandon(new IllegalStateException("another broker is the leader"));
     }
 
     /** See {@link CleanStop#mayHaveNonPersistent}. */

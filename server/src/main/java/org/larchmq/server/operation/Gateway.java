@@ -127,7 +127,7 @@ public final class Gateway {
 
     private static AdminException limited(Call call, Object limit) {
         return AdminError.FORBIDDEN.because(
-                call.caller().who() + " may not call '" + call.operation().name() + "', which would not keep the limit "
+                call.caller().who() + " may not call '" + call.operation().name() + "', which would bypass the quota "
                         + limit,
                 "use a messaging client, or ask an administrator for the role 'operator'");
     }

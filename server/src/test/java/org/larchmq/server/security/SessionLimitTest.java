@@ -51,7 +51,7 @@ class SessionLimitTest {
                 send(second);
                 assertThatThrownBy(() -> send(third))
                         .isInstanceOf(ResourceAllocationRuntimeException.class)
-                        .hasMessageContaining("user 'shop' is at the limit sessions=2");
+                        .hasMessageContaining("user 'shop' has reached the quota sessions=2");
                 send(first);
             }
             Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> send(third));
