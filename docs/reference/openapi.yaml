@@ -2374,6 +2374,189 @@ paths:
                   description: The client id of the subscription; empty for none.
                   type: string
                   maxLength: 8192
+  /api/v1/message/read:
+    get:
+      operationId: message.read
+      summary: Like browse, with whole messages in their stored encoding; used by export and sql.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/EncodedMessage'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: subscription
+        in: query
+        required: false
+        schema:
+          description: The name of a durable subscription of the topic.
+          type: string
+          maxLength: 8192
+      - name: client
+        in: query
+        required: false
+        schema:
+          description: The client id of the subscription, if several have its name.
+          type: string
+          maxLength: 8192
+      - name: retained
+        in: query
+        required: false
+        schema:
+          description: Use the retained messages, consumed or not, instead of the pending ones.
+          type: boolean
+      - name: delayed
+        in: query
+        required: false
+        schema:
+          description: Read the messages whose delivery time has not come.
+          type: boolean
+      - name: selector
+        in: query
+        required: false
+        schema:
+          description: Only messages that match this JMS selector.
+          type: string
+          maxLength: 8192
+      - name: from
+        in: query
+        required: false
+        schema:
+          description: Only messages that the broker stored, or that became due, at this time or later.
+          type: string
+          format: date-time
+      - name: before
+        in: query
+        required: false
+        schema:
+          description: Only messages that the broker stored, or that became due, before this time.
+          type: string
+          format: date-time
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/schedule/part:
+    get:
+      operationId: schedule.part
+      summary: Read a part of a large delayed message; used by export.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DelayedPart'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: id
+        in: query
+        required: true
+        schema:
+          description: The JMSMessageID.
+          type: string
+          maxLength: 8192
+      - name: part
+        in: query
+        required: false
+        schema:
+          description: Which part, from 0.
+          type: integer
+          minimum: 0
+          maximum: 2147483647
+          default: 0
+  /api/v1/message/import:
+    post:
+      operationId: message.import
+      summary: Store one batch of messages; for a file, use 'larchmq import'.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Result'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: []
+              properties:
+                lines:
+                  description: Up to 500 messages as JSON Lines.
+                  type: string
+                  maxLength: 1048576
+                upload:
+                  description: A unique name for a large body, which is sent in parts before its line.
+                  type: string
+                  maxLength: 100
+                offset:
+                  description: The position of this part in the body.
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                  default: 0
+                base64:
+                  description: 'A part of the body: up to 192 KiB, and at least 16 KiB unless it is the last.'
+                  type: string
+                  maxLength: 262144
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
   /api/v1/cluster/status:
     get:
       operationId: cluster.status
@@ -3358,6 +3541,15 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/DeadGroup'
+    DelayedPart:
+      type: object
+      additionalProperties: false
+      required:
+      - base64
+      properties:
+        base64:
+          type: string
+          contentEncoding: base64
     DeliveryStatus:
       type: object
       additionalProperties: false
@@ -3435,6 +3627,18 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Setting'
+    EncodedMessage:
+      type: object
+      additionalProperties: false
+      required:
+      - message
+      - base64
+      properties:
+        message:
+          $ref: '#/components/schemas/Message'
+        base64:
+          type: string
+          contentEncoding: base64
     Event:
       type: object
       additionalProperties: false
@@ -3865,6 +4069,20 @@ components:
           type: string
         remedy:
           type: string
+    Result:
+      type: object
+      additionalProperties: false
+      required:
+      - imported
+      - rejection
+      - maxMessageBytes
+      properties:
+        imported:
+          type: integer
+        rejection:
+          type: string
+        maxMessageBytes:
+          type: integer
     Retention:
       type: object
       additionalProperties: false

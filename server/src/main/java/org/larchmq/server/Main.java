@@ -28,7 +28,10 @@ public final class Main {
     /** Returns the exit code. */
     private static int report(Error failure) {
         Optional<String> missing = MissingJar.explain(failure);
-        System.err.println("larchmq: " + missing.orElse("unexpected " + failure));
+        String remedy = failure instanceof OutOfMemoryError
+                ? ". Remedy: raise -Xmx, in LARCHMQ_JAVA_OPTS for a broker and in JDK_JAVA_OPTIONS for other commands"
+                : "";
+        System.err.println("larchmq: " + missing.orElse("unexpected " + failure + remedy));
         try {
             LogAppender.closeLog();
         } catch (LinkageError e) {

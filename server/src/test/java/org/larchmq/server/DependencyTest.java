@@ -53,6 +53,8 @@ class DependencyTest {
                         "tools.jackson.core..",
                         "io.prometheus.metrics..",
                         "picocli..",
+                        "org.h2..",
+                        "org.larchmq.compression",
                         "org.snakeyaml.engine..",
                         "org.slf4j..",
                         "ch.qos.logback..")
@@ -90,6 +92,17 @@ class DependencyTest {
                 .dependOnClassesThat()
                 .haveNameMatching(
                         "java\\.(net\\..*|io\\..*|nio\\.file\\.Files|nio\\.channels\\..*|lang\\.(ClassLoader|Runtime|ProcessBuilder|reflect\\..*))|javax\\.naming\\..*")
+                .check(SERVER);
+    }
+
+    @Test
+    void sqlAndFileTransfersRunOnlyInCommands() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..server.cli", "..server.sql", "..server.transfer")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("..server.sql", "..server.transfer", "org.h2..")
                 .check(SERVER);
     }
 

@@ -16,6 +16,7 @@ import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.query.Ages;
 import org.larchmq.broker.query.BranchListing;
 import org.larchmq.broker.query.Census;
+import org.larchmq.broker.query.DelayedListing;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.query.Slices;
@@ -51,6 +52,7 @@ public final class Administrator {
     private final Listings listings;
     private final MessageListing messages;
     private final Census census;
+    private final DelayedListing delayed;
     private final SpaceReport space;
     private final Timings timings;
     private final KeyAdministration keys;
@@ -73,6 +75,7 @@ public final class Administrator {
         this.listings = new Listings(rooms, sessions, dispatcher, slices, ages);
         this.messages = new MessageListing(shard, dispatcher, rooms.settings().policy());
         this.census = new Census(shard, dispatcher, rooms.settings().policy(), slices, ages);
+        this.delayed = new DelayedListing(shard, dispatcher);
         this.space = new SpaceReport(shard);
         this.keys = new KeyAdministration(dispatcher, new Redeliveries(dispatcher));
         this.changes = new Changes(rooms, sessions, dispatcher, keys, door);
@@ -119,6 +122,10 @@ public final class Administrator {
 
     public SpaceReport space() {
         return space;
+    }
+
+    public DelayedListing delayed() {
+        return delayed;
     }
 
     public Changes changes() {

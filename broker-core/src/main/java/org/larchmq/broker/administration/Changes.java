@@ -14,9 +14,11 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Listings;
+import org.larchmq.broker.send.MessageImporter;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views;
@@ -43,6 +45,7 @@ public final class Changes {
     private final Dispatcher dispatcher;
     private final KeyAdministration keys;
     private final BrokerDoor door;
+    private final MessageImporter importer;
 
     Changes(Rooms rooms, Sessions sessions, Dispatcher dispatcher, KeyAdministration keys, BrokerDoor door) {
         this.rooms = rooms;
@@ -52,6 +55,8 @@ public final class Changes {
         this.dispatcher = dispatcher;
         this.keys = keys;
         this.door = door;
+        this.importer = new MessageImporter(
+                rooms.sends(), rooms.topology().destinations(), rooms.guard().backlogs());
     }
 
     /** Creates a destination; false when it exists already. */
@@ -150,6 +155,17 @@ public final class Changes {
                 session.ended();
             }
         });
+    }
+
+    /** See {@link MessageImporter#store}. */
+    public CompletableFuture<ImportedMessage.Result> importMessages(
+            List<ImportedMessage> messages, String uploadId, boolean dryRun) {
+        return committed(() -> importer.store(new Errand().client(), messages, uploadId, dryRun));
+    }
+
+    /** See {@link MessageImporter#upload}. */
+    public CompletableFuture<ImportedMessage.Result> importPart(String uploadId, int offset, byte[] part) {
+        return committed(() -> importer.upload(uploadId, offset, part));
     }
 
     /** Lets a key that rests after a failure go on, with its first message or without. */

@@ -54,7 +54,7 @@ public final class SelectedMessages implements SessionOutput {
     }
 
     /** Null for none. */
-    private static Selector parse(Dispatcher dispatcher, String selector) {
+    static Selector parse(Dispatcher dispatcher, String selector) {
         if (selector.isBlank()) return null;
         try {
             return dispatcher.selectors().parse(selector);

@@ -35,6 +35,10 @@ final class Commands {
             "keys",
             "send",
             "receive",
+            "export",
+            "import",
+            "sql",
+            "backup",
             "cluster",
             "context",
             "whoami",
@@ -91,6 +95,10 @@ final class Commands {
             case "cluster" -> Optional.of(cluster());
             case "send" -> Optional.of(new ClientCommands.Send());
             case "receive" -> Optional.of(new ClientCommands.Receive());
+            case "export" -> Optional.of(new ExportCommand());
+            case "import" -> Optional.of(new ImportCommand());
+            case "sql" -> Optional.of(new SqlCommand());
+            case "backup" -> Optional.of(new BackupCommand());
             case "context" -> Optional.of(new ContextCommand());
             case "config" -> Optional.of(new ConfigCommand());
             case "user" -> Optional.of(new UserCommand());
@@ -121,7 +129,7 @@ final class Commands {
                 .addSubcommand("replace", new ClusterCommands.Replace())
                 .addSubcommand("ready", new ClusterReadyCommand())
                 .addSubcommand("upgrade", new ClusterCommands.Upgrade())
-                .addSubcommand("backup", new ClusterBackupCommand())
+                .addSubcommand("backup", new BackupCommand())
                 .addSubcommand("recover", new ClusterRecoverCommand());
     }
 

@@ -1,7 +1,10 @@
 package org.larchmq.server.json;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -10,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.core.*;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.core.util.Separators;
@@ -21,8 +27,11 @@ public final class Json {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(32)
                     .maxNumberLength(100)
+                    .maxStringLength(Integer.MAX_VALUE) // callers bound their input
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8) // escapes keep unpaired ones
             .build();
 
     private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
@@ -100,6 +109,16 @@ public final class Json {
         return text(value, ObjectWriteContext.empty());
     }
 
+    /** Writes a value and a line feed in UTF-8, without flushing the stream. */
+    public static void writeLine(Object value, OutputStream stream) throws IOException {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), stream)) {
+            write(value, out);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
+        stream.write('\n');
+    }
+
     public static String indented(Object value) {
         return text(value, new ObjectWriteContext.Base() {
             @Override
@@ -139,6 +158,7 @@ public final class Json {
         else if (value instanceof Record record) write(fields(record), out);
         else if (value instanceof Boolean flag) out.writeBoolean(flag);
         else if (value instanceof Double || value instanceof Float) out.writeNumber(((Number) value).doubleValue());
+        else if (value instanceof BigDecimal decimal) out.writeNumber(decimal);
         else if (value instanceof Number number) out.writeNumber(number.longValue());
         else if (value instanceof byte[] bytes) out.writeBinary(bytes);
         else out.writeString(value instanceof Enum<?> constant ? word(constant) : value.toString());

@@ -9,6 +9,7 @@ import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.message.Trail;
 import org.larchmq.server.json.Json;
@@ -134,6 +135,8 @@ public final class Gateway {
 
     private static void audit(Call call, Object result) {
         if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
+        else if (result instanceof ImportedMessage.Result batch)
+            call.audit(AuditEvent.Result.OK, batch.imported(), call.isDryRun() ? "dry run" : batch.rejection());
         else if (result instanceof ClusterOperations.ClusterChange change)
             call.audit(AuditEvent.Result.OK, 0, change.summary());
         else

@@ -86,7 +86,8 @@ final class MessageReader {
         if (MessageLayout.isCompressed(message, 0))
             return "(compressed with " + MessageLayout.compression(message, 0).text() + ")";
         if (MessageLayout.isLarge(message, 0)) return "(large)";
-        byte[] first = Arrays.copyOfRange(message.array(), MessageLayout.bodyAt(message, 0), message.limit());
+        int bodyAt = MessageLayout.bodyAt(message, 0);
+        byte[] first = Arrays.copyOfRange(message.array(), bodyAt, Math.min(message.limit(), bodyAt + PREVIEW_BYTES));
         String text = type == MessageLayout.BODY_TEXT
                 ? utf8(first)
                 : new String(first, StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ".");

@@ -14,6 +14,7 @@ public final class Operations {
                     JobOperations.all(),
                     ClientOperations.all(),
                     PendingOperations.all(),
+                    TransferOperations.all(),
                     ClusterOperations.all(),
                     AccessOperations.all())
             .flatMap(List::stream)

@@ -57,7 +57,7 @@ final class ServerApi {
         for (var option : command.options()) {
             if (option.inherited() || option.usageHelp() || option.versionHelp()) continue;
             for (String flag : option.names()) lines.add(name + " " + flag);
-            if (option.required()) lines.add(name + JavaApi.REQUIRES + option.longestName());
+            if (option.required() && option.group() == null) lines.add(name + JavaApi.REQUIRES + option.longestName());
         }
         for (int i = 0; i < command.positionalParameters().size(); i++) lines.add(name + " argument " + (i + 1));
         command.subcommands().forEach((word, subcommand) -> addCommand(name + "/" + word, subcommand.getCommandSpec()));

@@ -142,6 +142,7 @@ class ContractTest {
             messages();
             destinations();
             pending();
+            transfer();
             access();
             cluster();
             clients();
@@ -171,6 +172,15 @@ class ContractTest {
         assertThat(ok("destination/purge", "queue", "archive")).containsEntry("done", 15L);
         assertThat(broker.unsettled("orders")).isEqualTo(7);
         ok("job/cancel", "id", first("job/list").get("id"));
+    }
+
+    private void transfer() {
+        ok("message/import", "upload", "u", "base64", "aGk=");
+        String line = Json.text(Json.of(
+                "destination", "imported", "id", "ID:a-1", "bodyType", "text", "deliveryTime", "2099-01-01T00:00:00Z"));
+        assertThat(ok("message/import", "upload", "u", "lines", line)).containsEntry("imported", 1L);
+        assertThat(first("message/read", "queue", "imported", "delayed", true)).containsKey("base64");
+        assertThat(ok("schedule/part", "queue", "imported", "id", "ID:a-1")).containsEntry("base64", "aGk=");
     }
 
     private void destinations() {

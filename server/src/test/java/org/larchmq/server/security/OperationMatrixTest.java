@@ -41,6 +41,8 @@ class OperationMatrixTest {
             operator | delete       | destination delete
             operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
+            operator | browse       | message read, schedule part
+            operator |              | message import
             operator | consume      | message delete
             operator | consume,send | message move
             operator | browse,send  | message copy

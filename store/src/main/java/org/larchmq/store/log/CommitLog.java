@@ -24,6 +24,7 @@ public final class CommitLog implements AutoCloseable {
     public static final int REFUSING = SpaceAhead.HIGHEST_PRESSURE + 1;
 
     private final Disk disk;
+    private final Clock clock;
     private final String directory;
     private final CommitLogSettings settings;
     private final EntryChecksum checksum;
@@ -72,6 +73,7 @@ public final class CommitLog implements AutoCloseable {
 
     CommitLog(Machine machine, String directory, CommitLogSettings settings, SegmentHead head, EntryChecksum checksum) {
         this.disk = machine.disk();
+        this.clock = machine.clock();
         this.directory = directory;
         this.settings = settings;
         this.checksum = checksum;
@@ -339,6 +341,7 @@ public final class CommitLog implements AutoCloseable {
     /**
      * Deletes whole segments that end at or below an offset, as far as the log can be rebuilt from the first one left
      * (its head is complete and flushed) and as far as a full disk allows. The deletions are durable on return.
+     * A {@link BackupLease} postpones them unless space is short.
      *
      * @throws StoreException FLUSH_FAILED, IO_ERROR, STOPPED
      */
@@ -347,6 +350,7 @@ public final class CommitLog implements AutoCloseable {
         int first = heads.unneededBefore(physicalOffset, files.all(), flushedOffset());
         if (first == 0) return;
         try {
+            if (BackupLease.isHeld(disk, directory, clock) && acceptsMessages() && spacePressure() == 0) return;
             files.deleteFirst(first, space.hasRoomForSpares());
         } catch (StoreException e) {
             if (e.error().isPassing()) return; // they stay until the next call

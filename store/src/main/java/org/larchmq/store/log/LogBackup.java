@@ -8,7 +8,7 @@ import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
 /**
- * Copies the committed part of a replica's log while another process appends to it and deletes from it. Each entry is checked.
+ * Copies the committed part of a log while another process appends to it and deletes from it. Each entry is checked.
  * The copy is a log that was closed cleanly, and that no other broker has. One thread.
  */
 public final class LogBackup implements AutoCloseable {
@@ -25,6 +25,11 @@ public final class LogBackup implements AutoCloseable {
     public LogBackup(Disk source, String directory) {
         this.source = source;
         this.directory = directory;
+        if (!FlushProof.exists(source, directory)) { // the log of a standalone broker
+            this.files = segments();
+            this.proofAtStart = 0;
+            return;
+        }
         try (FlushProof proof = FlushProof.open(source, directory)) {
             this.files = segments();
             proof.reread();
@@ -61,6 +66,37 @@ public final class LogBackup implements AutoCloseable {
         try (FlushProof proof = FlushProof.open(source, directory)) {
             return proof.mark();
         }
+    }
+
+    /**
+     * Returns the end of the last valid entry, which is the mark of a standalone broker: it confirms only what it has
+     * written. The search passes over invalid bytes, so that the copy reports them instead of ending there.
+     */
+    public long writtenOffset() {
+        LogScanner scanner = new LogScanner(checksum);
+        try (SegmentFiles now = segments()) {
+            long end = 0;
+            for (int i = now.all().length - 1; i >= 0 && end == 0; i--) {
+                Segment segment = now.all()[i];
+                for (long at = scanner.nextEntry(segment, segment.firstEntryOffset());
+                        at >= 0;
+                        at = scanner.nextEntry(segment, end)) {
+                    end = at + EntryFormat.aligned(scanner.sizeBytes());
+                }
+            }
+            if (end > 0) return end;
+        }
+        throw new StoreException(
+                StoreError.DAMAGED_LOG,
+                source.describe(directory),
+                StoreException.NO_OFFSET,
+                "it has no valid entry",
+                null);
+    }
+
+    /** Where the copy begins. */
+    public long startOffset() {
+        return files.all()[0].baseOffset();
     }
 
     /** Whether the replica has deleted the first segment meanwhile. Then a copy that failed is to be begun anew. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.ReadPace;
+import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 import org.larchmq.store.log.ReplicaFixture.Replica;
 
@@ -62,6 +63,37 @@ class LogBackupTest {
         return (offset, size, type, epoch, millis, payload) -> {
             if (type != ReplicaFixture.HEAD) offsets.add(offset);
         };
+    }
+
+    @Test
+    void aLeasePostponesDeletionUntilItIsClosedOrSpaceIsShort() {
+        write();
+        try (var lease = new BackupLease(source.disk(), "commitlog", new SimulatedClock())) {
+            source.log().deleteSegmentsBefore(4096);
+            assertThat(source.log().startOffset()).isZero();
+
+            source.log().heedPressure(() -> 1);
+            source.log().deleteSegmentsBefore(4096);
+            assertThat(source.log().startOffset()).isEqualTo(4096);
+            source.log().heedPressure(() -> 0);
+        }
+        source.log().deleteSegmentsBefore(8192);
+        assertThat(source.log().startOffset()).isEqualTo(8192);
+    }
+
+    @Test
+    void aLeaseExpiresUnlessItIsRenewed() {
+        SimulatedDisk disk = emptyDisk();
+        SimulatedClock clock = new SimulatedClock();
+        BackupLease lease = new BackupLease(disk, "commitlog", clock);
+        clock.advanceMillis(BackupLease.DURATION_MILLIS - 1);
+        lease.renew();
+
+        assertThat(BackupLease.isHeld(disk, "commitlog", clock.advanceMillis(BackupLease.DURATION_MILLIS - 1)))
+                .isTrue();
+        assertThat(BackupLease.isHeld(disk, "commitlog", clock.advanceMillis(1)))
+                .isFalse();
+        assertThat(disk.list("commitlog")).isEmpty();
     }
 
     @Test

@@ -1,0 +1,141 @@
+package org.larchmq.server.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.Words;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.transfer.Exporter;
+import org.larchmq.server.transfer.PageCursor;
+import org.larchmq.store.io.NioDisk;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@NullMarked
+@Command(
+        name = "export",
+        description = {
+            "Write pending and delayed messages as JSON Lines, without consuming them.",
+            "A topic yields the backlog of each durable subscription. 'larchmq import' reads the result."
+        },
+        mixinStandardHelpOptions = true)
+final class ExportCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BrokerTarget broker;
+
+    @Parameters(paramLabel = "DESTINATION", description = "A queue name or topic://NAME. Default: all destinations.")
+    private List<String> destinations = List.of();
+
+    @Option(names = "--selector", paramLabel = "SELECTOR", description = "Only messages that match this JMS selector.")
+    private String selector = "";
+
+    @Option(
+            names = "--subscription",
+            paramLabel = "NAME",
+            description = "Only the backlog of this durable subscription.")
+    private @Nullable String subscription;
+
+    @Option(
+            names = "--client",
+            paramLabel = "ID",
+            description = "The subscription's client ID, if its name is ambiguous.")
+    private @Nullable String clientId;
+
+    @Option(names = "--retained", description = "Export the retained messages instead, consumed or not.")
+    private boolean retained;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "A new file, which appears when the export is complete. Default: standard output.")
+    private @Nullable Path file;
+
+    private long skipped;
+
+    @Override
+    public Integer call() throws IOException {
+        if (namesOneSource() && destinations.isEmpty()) {
+            throw new CommandException(ExitCodes.USAGE, "--subscription, --client and --retained need a destination");
+        }
+        // System.out would hide a full disk or a closed pipe
+        long exported =
+                file == null ? export(new FileOutputStream(FileDescriptor.out)) : exportTo(file.toAbsolutePath());
+        spec.commandLine().getErr().println("Exported " + Words.count(exported, "message"));
+        return skipped == 0 ? ExitCodes.OK : ExitCodes.PARTLY;
+    }
+
+    private boolean namesOneSource() {
+        return retained || subscription != null || clientId != null;
+    }
+
+    private long exportTo(Path target) throws IOException {
+        if (Files.exists(target))
+            throw new CommandException(
+                    ExitCodes.FAILED, target + " already exists. Remedy: delete it, or name another file");
+        Path directory = requireNonNull(target.getParent());
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new CommandException(
+                    ExitCodes.FAILED,
+                    "cannot write to the directory " + directory + ". Remedy: create it, or name another file");
+        }
+        Path partial = Files.createTempFile(directory, target.getFileName() + ".", ".partial");
+        partial.toFile().deleteOnExit(); // on Ctrl-C
+        try {
+            long exported;
+            try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+                exported = export(out);
+                out.getFD().sync();
+            }
+            Files.move(partial, target);
+            new NioDisk(directory).syncDirectory("");
+            return exported;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private long export(OutputStream stream) throws IOException {
+        AdminClient client = broker.client();
+        OutputStream out = new BufferedOutputStream(stream, 64 << 10);
+        Exporter exporter = new Exporter(client, Map.of("selector", selector), out, warning -> {
+            skipped++;
+            spec.commandLine().getErr().println(Tables.printable(warning));
+        });
+        List<Address> addresses = destinations.isEmpty()
+                ? PageCursor.destinations(client)
+                : destinations.stream().map(Address::parse).distinct().toList();
+        for (Address address : addresses) {
+            if (namesOneSource()) exporter.exportSource(source(address));
+            else exporter.exportDestination(address);
+        }
+        out.flush();
+        return exporter.exported();
+    }
+
+    private Map<String, Object> source(Address address) {
+        Map<String, Object> source = Json.of("queue", address, "retained", retained);
+        if (subscription != null) source.put("subscription", subscription);
+        if (clientId != null) source.put("client", clientId);
+        return source;
+    }
+}

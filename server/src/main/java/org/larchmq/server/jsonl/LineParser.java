@@ -1,0 +1,242 @@
+package org.larchmq.server.jsonl;
+
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.MessageParts;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.Names;
+import org.larchmq.message.Trail;
+import org.larchmq.message.Units;
+import org.larchmq.message.Utf8;
+import org.larchmq.message.Values;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.wire.Protocol;
+
+/** Validates a line and encodes its message. The command checks a file with it, and the broker checks each request. */
+@NullMarked
+public final class LineParser {
+    private static final List<String> FIELDS = List.of(
+            "destination",
+            "subscription",
+            "clientId",
+            "id",
+            "timestamp",
+            "priority",
+            "persistent",
+            "expiration",
+            "deliveryTime",
+            "correlationId",
+            "replyTo",
+            "jmsType",
+            "properties",
+            "bodyType",
+            "body",
+            "trail");
+    private static final List<String> TRAIL_FIELDS =
+            List.of("origin", "subscription", "reason", "cause", "attempts", "at", "consumer", "redriven");
+    private static final int DEFAULT_PRIORITY = 4;
+    private static final int MAX_PROPERTIES = 0xFFFF;
+    private static final SecureRandom IDS = new SecureRandom();
+
+    private LineParser() {}
+
+    /** @throws IllegalArgumentException if the bytes are not one JSON object */
+    public static Map<String, Object> readObject(byte[] line) {
+        try {
+            return Json.readObject(line);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "not a JSON object in UTF-8: "
+                            + String.valueOf(e.getMessage()).replace("line 1, ", ""),
+                    e);
+        }
+    }
+
+    /**
+     * @param isBodyUploaded whether the body travels separately, so that only the head is encoded
+     * @throws IllegalArgumentException naming the field that is wrong
+     */
+    public static ImportedMessage parse(Map<String, Object> line, boolean isBodyUploaded) {
+        LineFields fields = new LineFields(line, FIELDS);
+        Address destination = address(
+                "destination",
+                fields.text("destination").orElseThrow(() -> new IllegalArgumentException("'destination' is missing")));
+        String subscription = fields.text("subscription").orElse("");
+        if (!subscription.isEmpty() && !destination.isTopic())
+            throw LineFields.mustBe("destination", "topic://NAME if there is a subscription");
+        return new ImportedMessage(
+                destination.isTopic(),
+                destination.name(),
+                subscription,
+                fields.text("clientId"),
+                fields.object("trail").map(LineParser::trail).orElse(null),
+                encode(fields, isBodyUploaded));
+    }
+
+    /** Returns the line without its body, which is uploaded separately. */
+    public static Map<String, Object> withoutBody(Map<String, Object> line) {
+        Map<String, Object> head = new LinkedHashMap<>(line);
+        head.put("bodyType", LineFormatter.BODY_TYPES.get(bodyType(new LineFields(line, FIELDS))));
+        head.remove("body");
+        return head;
+    }
+
+    private static MessageRef encode(LineFields fields, boolean isBodyUploaded) {
+        Map<String, Object> properties = fields.object("properties").orElse(Map.of());
+        MessageId id = fields.text("id").map(LineParser::id).orElseGet(() -> new MessageId(IDS.nextLong(), 1));
+        int type = bodyType(fields);
+        Object body = fields.get("body");
+        if (isBodyUploaded && (body != null || type == MessageLayout.BODY_NONE)) {
+            throw new IllegalArgumentException("an uploaded body needs a 'bodyType' and no 'body'");
+        }
+        boolean isNull = body == null
+                && !isBodyUploaded
+                && (type == MessageLayout.BODY_TEXT || type == MessageLayout.BODY_OBJECT);
+        int flags = (fields.flag("persistent").orElse(true) ? MessageLayout.FLAG_PERSISTENT : 0)
+                | (isNull ? MessageLayout.FLAG_NULL_BODY : 0)
+                | (properties.get(GroupId.PROPERTY) != null ? MessageLayout.FLAG_KEYED : 0);
+
+        ByteWriter out =
+                new ByteWriter(512).putByte(MessageLayout.CURRENT_VERSION).putByte(type);
+        out.putByte(flags).putByte(fields.number("priority", 9, DEFAULT_PRIORITY));
+        out.putLong(fields.millis("timestamp", System.currentTimeMillis()));
+        out.putLong(fields.millis("expiration", 0)).putLong(fields.millis("deliveryTime", 0));
+        out.putLong(id.producerId()).putLong(id.sequence());
+        out.putInt(properties.get(MessageLayout.TAG_PROPERTY) instanceof String tag ? MessageLayout.tagHash(tag) : 0);
+        out.putInt(0).putInt(0).putInt(0); // the three sizes, patched below
+        writeHeaders(fields, out);
+        int propertiesAt = out.size();
+        writeProperties(properties, out);
+        int bodyAt = out.size();
+        if (bodyAt > Protocol.LARGE_MESSAGE_BYTES) {
+            throw new IllegalArgumentException(
+                    "headers and properties exceed " + Units.size(Protocol.LARGE_MESSAGE_BYTES));
+        }
+        if (body != null) writeBody(type, body, out);
+        else if (!isBodyUploaded && MessageParts.hasValues(type)) out.putInt(0);
+        out.patchInt(MessageLayout.HEADER_SIZE, propertiesAt - MessageLayout.FIXED_BYTES);
+        out.patchInt(MessageLayout.PROPERTY_SIZE, bodyAt - propertiesAt);
+        out.patchInt(MessageLayout.BODY_SIZE, out.size() - bodyAt);
+        return new MessageRef(out.toByteBuffer(), 0, out.size());
+    }
+
+    private static int bodyType(LineFields fields) {
+        Object body = fields.get("body");
+        String implied = body == null ? "none" : "text";
+        if (body instanceof Map) implied = "map";
+        if (body instanceof List) implied = "stream";
+        int type = LineFormatter.BODY_TYPES.indexOf(
+                fields.text("bodyType").orElse(implied).toLowerCase(Locale.ROOT));
+        if (type < 0) throw LineFields.mustBe("bodyType", "one of " + String.join(", ", LineFormatter.BODY_TYPES));
+        return type;
+    }
+
+    private static void writeHeaders(LineFields fields, ByteWriter out) {
+        Object correlationId = TypedValues.fromJson(fields.get("correlationId"), "'correlationId'");
+        Optional<String> replyTo = fields.text("replyTo");
+        Optional<String> jmsType = fields.text("jmsType");
+        out.putByte((correlationId != null ? MessageLayout.HAS_CORRELATION_ID : 0)
+                | (correlationId instanceof byte[] ? MessageLayout.CORRELATION_ID_IS_BYTES : 0)
+                | (replyTo.isPresent() ? MessageLayout.HAS_REPLY_TO : 0)
+                | (jmsType.isPresent() ? MessageLayout.HAS_TYPE : 0));
+        if (correlationId instanceof byte[] bytes) out.putInt(bytes.length).putBytes(bytes);
+        else if (correlationId != null) out.putString(correlationId.toString());
+        replyTo.ifPresent(text -> {
+            boolean isTemporary = text.startsWith("temp-queue://") || text.startsWith("temp-topic://");
+            Address address = address("replyTo", isTemporary ? text.substring("temp-".length()) : text);
+            DestinationKind temporary =
+                    address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
+            out.putByte((isTemporary ? temporary : address.kind()).number()).putShortString(address.name());
+        });
+        jmsType.ifPresent(out::putString);
+    }
+
+    /** Names need not be Java identifiers, because clients of other protocols can send any. */
+    private static void writeProperties(Map<String, Object> properties, ByteWriter out) {
+        if (properties.size() > MAX_PROPERTIES)
+            throw new IllegalArgumentException("more than " + MAX_PROPERTIES + " properties");
+        out.putShort(properties.size());
+        properties.forEach((name, json) -> {
+            if (name.isEmpty()) throw new IllegalArgumentException("a property has no name");
+            String what = "property '" + Trail.cut(name, 60) + "'";
+            Object value = TypedValues.fromJson(json, what);
+            if (value instanceof byte[] || value instanceof Character)
+                throw new IllegalArgumentException(what + " has a type that only bodies allow");
+            boolean isGroup = name.equals(GroupId.PROPERTY);
+            if (isGroup && value != null) value = value.toString(); // as the client does
+            if (value != null
+                    && (isGroup || name.equals(MessageLayout.TAG_PROPERTY))
+                    && !(value instanceof String text && Utf8.encode(text).length <= GroupId.MOST_BYTES)) {
+                throw new IllegalArgumentException(
+                        what + " must be a string of at most " + GroupId.MOST_BYTES + " bytes");
+            }
+            Values.write(out.putShortString(name), value);
+        });
+    }
+
+    private static void writeBody(int type, Object body, ByteWriter out) {
+        if (type == MessageLayout.BODY_TEXT && body instanceof String text) {
+            out.putBytes(Utf8.encode(text));
+        } else if (type == MessageLayout.BODY_BYTES || type == MessageLayout.BODY_OBJECT) {
+            out.putBytes(TypedValues.base64(body, "'body'"));
+        } else if (type == MessageLayout.BODY_MAP && body instanceof Map<?, ?> entries) {
+            out.putInt(entries.size());
+            Json.object(entries)
+                    .forEach((name, json) -> Values.write(
+                            out.putShortText(name),
+                            TypedValues.fromJson(json, "map entry '" + Trail.cut(name, 60) + "'")));
+        } else if (type == MessageLayout.BODY_STREAM && body instanceof List<?> items) {
+            out.putInt(items.size());
+            for (Object json : items) Values.write(out, TypedValues.fromJson(json, "a stream item"));
+        } else {
+            throw LineFields.mustBe(
+                    "body", "a string for bodyType text, an object for map, an array for stream, and null for none");
+        }
+    }
+
+    private static Trail trail(Map<String, Object> json) {
+        LineFields fields = new LineFields(json, TRAIL_FIELDS);
+        Address origin = address("origin", fields.text("origin").orElse(""));
+        return new Trail(
+                origin.kind(),
+                origin.name(),
+                Trail.cut(fields.text("subscription").orElse(""), Names.MAX_NAME_BYTES),
+                fields.text("reason").orElse(""),
+                fields.text("cause").orElse(""),
+                fields.number("attempts", Integer.MAX_VALUE, 0),
+                fields.millis("at", 0),
+                fields.text("consumer").orElse(""),
+                fields.number("redriven", Integer.MAX_VALUE, 0));
+    }
+
+    private static MessageId id(String text) {
+        try {
+            return MessageId.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'id' must be a LarchMQ message ID such as ID:1f3a9c-42, or be left out", e);
+        }
+    }
+
+    private static Address address(String field, String text) {
+        try {
+            return Address.parse(text);
+        } catch (AdminException e) {
+            throw new IllegalArgumentException(
+                    "'" + field + "' is invalid: " + e.problem().message(), e);
+        }
+    }
+}

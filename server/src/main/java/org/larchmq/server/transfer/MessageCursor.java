@@ -1,0 +1,125 @@
+package org.larchmq.server.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.compression.BodyCodec;
+import org.larchmq.compression.LoadedCodec;
+import org.larchmq.message.Compression;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.LineFormatter;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.wire.Protocol;
+
+/** Iterates over whole, decoded messages without consuming them. Holds one page and one large body. */
+@NullMarked
+public final class MessageCursor {
+    private final AdminClient client;
+    private final Map<String, Object> source;
+    private final boolean typed;
+    private final Consumer<String> skipped;
+    private final PageCursor pages;
+
+    /**
+     * @param state  the message as {@code message browse} lists it
+     * @param fields see {@link LineFormatter}
+     */
+    public record Item(Map<String, Object> state, Map<String, @Nullable Object> fields) {}
+
+    /**
+     * @param source  the arguments of {@code message read} that say where the messages are
+     * @param filter  its arguments that select among them
+     * @param typed   see {@link LineFormatter#fields}
+     * @param skipped is told of each message that cannot be decoded
+     */
+    public MessageCursor(
+            AdminClient client,
+            Map<String, Object> source,
+            Map<String, Object> filter,
+            boolean typed,
+            Consumer<String> skipped) {
+        this.client = client;
+        this.source = source;
+        this.typed = typed;
+        this.skipped = skipped;
+        Map<String, Object> arguments = new HashMap<>(source);
+        arguments.putAll(filter);
+        this.pages = new PageCursor(client, "message read", arguments);
+    }
+
+    /** Returns null at the end. */
+    public @Nullable Item next() throws IOException {
+        for (var item = pages.next(); item != null; item = pages.next()) {
+            Map<String, Object> state = Json.object(item.get("message"));
+            ByteBuffer head = ByteBuffer.wrap(bytes(item));
+            byte[] body = MessageLayout.isLarge(head, 0)
+                    ? download(state)
+                    : Arrays.copyOfRange(head.array(), MessageLayout.bodyAt(head, 0), head.limit());
+            if (body == null) continue;
+            try {
+                if (MessageLayout.isCompressed(head, 0)) body = decompress(MessageLayout.compression(head, 0), body);
+                return new Item(state, LineFormatter.fields(head, body, typed));
+            } catch (ProtocolException e) {
+                skipped.accept("Skipped the malformed message " + state.get("id") + " of " + source.get("queue") + ": "
+                        + e.getMessage());
+            }
+        }
+        return null;
+    }
+
+    /** Returns null if the message has left the source meanwhile. */
+    private byte @Nullable [] download(Map<String, Object> state) throws IOException {
+        Map<String, Object> arguments = new HashMap<>(source);
+        boolean isDelayed = arguments.remove("delayed") != null;
+        arguments.put("id", requireNonNull(state.get("id")));
+        if (!isDelayed) arguments.put("place", requireNonNull(state.get("place")));
+        ByteBuffer body = ByteBuffer.allocate(((Long) requireNonNull(state.get("bodyBytes"))).intValue());
+        try {
+            for (int part = 0; body.hasRemaining(); part++) {
+                arguments.put("part", part);
+                body.put(bytes(client.call(isDelayed ? "schedule part" : "message body", arguments)));
+            }
+            return body.array();
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND) throw e;
+            return null;
+        }
+    }
+
+    private static byte[] bytes(Map<String, Object> answer) {
+        return Base64.getDecoder().decode(String.valueOf(answer.get("base64")));
+    }
+
+    private static byte[] decompress(Compression algorithm, byte[] stored) throws IOException {
+        BodyCodec codec = LoadedCodec.of(algorithm).codec();
+        if (codec == null) {
+            throw new IOException("cannot load the " + algorithm.text()
+                    + " library. Remedy: restore client/compression/ of the distribution");
+        }
+        int size = ByteBuffer.wrap(stored).getInt();
+        int from = MessageLayout.COMPRESSED_PREFIX_BYTES;
+        try {
+            if (size > 0
+                    && size <= Protocol.MAX_MESSAGE_BYTES
+                    && codec.canBe(stored, from, stored.length - from, size)) {
+                byte[] body = new byte[size];
+                if (codec.decompress(stored, from, stored.length - from, body) == size) return body;
+            }
+        } catch (RuntimeException e) {
+            throw ProtocolException.malformed("its body cannot be decompressed: " + e.getMessage());
+        }
+        throw ProtocolException.malformed("its body does not decompress to the stated " + size + " bytes");
+    }
+}

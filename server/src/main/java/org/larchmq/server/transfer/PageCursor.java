@@ -1,0 +1,76 @@
+package org.larchmq.server.transfer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.process.AdminClient;
+
+/** Iterates over a paged operation, holding one page. */
+@NullMarked
+public final class PageCursor {
+    private static final int PAGE_ITEMS = 500;
+
+    private final AdminClient client;
+    private final String operation;
+    private final Map<String, Object> arguments;
+    private Iterator<Map<String, Object>> page = Collections.emptyIterator();
+
+    PageCursor(AdminClient client, String operation, Map<String, Object> arguments) {
+        this.client = client;
+        this.operation = operation;
+        this.arguments = new HashMap<>(arguments);
+        this.arguments.put("limit", PAGE_ITEMS);
+    }
+
+    /** The permanent queues and topics, by name. */
+    public static List<Address> destinations(AdminClient client) throws IOException {
+        return new PageCursor(client, "destination list", Map.of())
+                .remaining().stream()
+                        .filter(item -> !Boolean.TRUE.equals(item.get("temporary")))
+                        .map(item -> Address.parse(String.valueOf(item.get("destination"))))
+                        .filter(address -> !Destination.isTraceTopic(address.isTopic(), address.name()))
+                        .distinct()
+                        .toList();
+    }
+
+    /** The browse arguments for each backlog of a destination: the queue itself, or each durable subscription. */
+    public static List<Map<String, Object>> backlogs(AdminClient client, Address address) throws IOException {
+        if (!address.isTopic()) return List.of(Map.of("queue", address));
+        return new PageCursor(client, "subscription list", Map.of("destination", address))
+                .remaining().stream()
+                        .filter(item -> Boolean.TRUE.equals(item.get("durable")))
+                        .map(item -> Json.of(
+                                "queue", address, "subscription", item.get("name"), "client", item.get("client")))
+                        .distinct()
+                        .sorted(Comparator.comparing(Object::toString))
+                        .toList();
+    }
+
+    /** Returns null at the end. */
+    @Nullable
+    Map<String, Object> next() throws IOException {
+        while (!page.hasNext()) {
+            if ("".equals(arguments.get("after"))) return null;
+            Map<String, Object> answer = client.call(operation, arguments);
+            page = Json.objects(answer.get("items")).iterator();
+            arguments.put("after", answer.getOrDefault("next", ""));
+        }
+        return page.next();
+    }
+
+    private List<Map<String, Object>> remaining() throws IOException {
+        List<Map<String, Object>> items = new ArrayList<>();
+        for (var item = next(); item != null; item = next()) items.add(item);
+        return items;
+    }
+}

@@ -1,0 +1,135 @@
+package org.larchmq.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.Shop;
+import org.larchmq.server.security.UsersFile;
+
+class BackupCommandTest {
+    private static final String[] BUSY = {"store.segmentSize=1MiB", "store.checkpointInterval=10ms"};
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backupsUnderLoadRestoreEveryConfirmedMessageAndTheUsers(boolean isCluster) throws Exception {
+        Path data = directory.resolve("data");
+        Map<Path, Integer> confirmedBefore = new LinkedHashMap<>();
+        String password;
+        try (var broker =
+                isCluster ? AdministeredBroker.leader(data, BUSY) : new AdministeredBroker(data, BUSY).start()) {
+            broker.addUser("ann", "viewer");
+            password = broker.password;
+            AtomicInteger confirmed = new AtomicInteger();
+            AtomicBoolean stop = new AtomicBoolean();
+            CompletableFuture<Void> load =
+                    CompletableFuture.runAsync(() -> load(broker, confirmed, stop), task -> new Thread(task).start());
+            try {
+                await("the broker relocates and deletes")
+                        .atMost(Duration.ofMinutes(2))
+                        .until(() -> !Files.exists(data.resolve("commitlog/00000000000000000000.log")));
+                for (int i = Boolean.getBoolean("soak") ? 30 : 2; i > 0; i--) {
+                    Path backup = directory.resolve("backup" + i);
+                    confirmedBefore.put(backup, confirmed.get());
+                    assertSucceeds(broker.larchmq("backup", backup.toString()));
+                }
+            } finally {
+                stop.set(true);
+                load.get(2, TimeUnit.MINUTES);
+            }
+        }
+
+        boolean asCluster = false;
+        for (var backup : confirmedBefore.entrySet()) {
+            try (var restored = asCluster
+                            ? AdministeredBroker.leader(backup.getKey(), BUSY)
+                            : new AdministeredBroker(backup.getKey()).start();
+                    Shop shop = new Shop(restored.port())) {
+                JMSConsumer kept = shop.context.createConsumer(shop.context.createQueue("kept"));
+                for (int n = 0; n < backup.getValue(); n++)
+                    assertThat(kept.receiveBody(String.class, 60_000)).isEqualTo("" + n);
+                assertThat(restored.unsettled("passing"))
+                        .as("acknowledged messages stay gone")
+                        .isLessThanOrEqualTo(1);
+                assertThat(restored.client("").logIn("ann", password).call("destination list", Map.of()))
+                        .containsKey("items");
+            }
+            asCluster = !asCluster;
+        }
+    }
+
+    @Test
+    void usersAreFoundWhereTheRunningBrokerHasThem() throws Exception {
+        Path backup = directory.resolve("backup");
+        try (var broker = new AdministeredBroker(
+                        directory.resolve("data"), "security.usersFile=" + directory.resolve("elsewhere.yaml"))
+                .start()) {
+            broker.addUser("ann");
+            assertSucceeds(broker.larchmq("backup", backup.toString()));
+            assertThat(broker.larchmq("backup", backup.toString()).err()).contains("exists already");
+        }
+        assertThat(new UsersFile(backup.resolve("users.yaml")).rules().findUser("ann"))
+                .isPresent();
+    }
+
+    @Test
+    void corruptionInTheLastSegmentIsNotTakenForItsEnd() throws Exception {
+        Path data = directory.resolve("data");
+        try (var broker = new AdministeredBroker(data).start();
+                Shop shop = new Shop(broker.port())) {
+            shop.send("orders", 100);
+        }
+        try (FileChannel segment =
+                FileChannel.open(data.resolve("commitlog/00000000000000000000.log"), StandardOpenOption.WRITE)) {
+            segment.write(ByteBuffer.wrap("corrupt".getBytes(UTF_8)), 5_000);
+        }
+
+        Ran ran = AdministeredBroker.run(
+                "backup", "--data=" + data, directory.resolve("backup").toString());
+
+        assertThat(ran.err()).contains("DAMAGED_ENTRY");
+        assertThat(directory.toFile().list()).containsExactly("data");
+    }
+
+    private static void load(AdministeredBroker broker, AtomicInteger confirmed, AtomicBoolean stop) {
+        try (Shop shop = new Shop(broker.port())) {
+            JMSContext context = shop.context;
+            JMSConsumer passing = context.createConsumer(context.createQueue("passing"));
+            while (!stop.get()) {
+                context.createProducer()
+                        .send(context.createQueue("kept"), "" + confirmed.get())
+                        .send(context.createQueue("passing"), new byte[30_000]);
+                context.commit();
+                confirmed.incrementAndGet();
+                assertThat(passing.receive(60_000)).isNotNull();
+            }
+        }
+    }
+
+    private static void assertSucceeds(Ran ran) {
+        assertThat(ran.exitCode()).as(ran.err()).isZero();
+    }
+}

@@ -1,0 +1,374 @@
+package org.larchmq.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
+import jakarta.jms.MessageEOFException;
+import jakarta.jms.Queue;
+import jakarta.jms.StreamMessage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.LarchProcess;
+import org.larchmq.server.Shop;
+
+class ExportImportTest {
+    private static final long DAY = 86_400_000;
+    private static final List<Object> VALUES = Arrays.asList(
+            null,
+            true,
+            (byte) -1,
+            (short) 2,
+            3,
+            4L,
+            Long.MIN_VALUE,
+            0.1f,
+            Float.NaN,
+            Float.MAX_VALUE,
+            2.0,
+            -0.0,
+            Double.NEGATIVE_INFINITY,
+            "",
+            "Grüße 🌲 \"\n\0 " + (char) 0xD800 + ".");
+
+    @TempDir
+    Path directory;
+
+    private AdministeredBroker broker;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker = new AdministeredBroker(directory.resolve("source"), "limits.maxMessage=2MiB").start();
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void consumersOfAnotherClusterSeeTheSameMessages() throws Exception {
+        int count = sendEveryKind();
+        Path file = export(broker);
+
+        try (var leader = AdministeredBroker.leader(directory.resolve("leader"));
+                var follower = leader.follower(directory.resolve("follower"))) {
+            assertThat(ok(follower.larchmq("import", file.toString())))
+                    .contains("Imported " + (count + 2) + " messages");
+
+            assertThat(export(follower)).hasSameBinaryContentAs(file);
+            assertThat(due(leader)).hasSize(2).isEqualTo(due(broker));
+            assertThat(receive(leader, count)).isEqualTo(receive(broker, count));
+            assertThat(Files.readAllLines(export(leader, "--selector=JMS_LARCH_TAG = 'later'")))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void backlogsReturnToTheirSubscriptionsAndDeadLettersCanBeRedriven() throws Exception {
+        try (Shop shop = new Shop(broker.port())) {
+            shop.subscribe("prices.eur", "first");
+            shop.context
+                    .createSharedDurableConsumer(shop.context.createTopic("prices.>"), "all")
+                    .close();
+            shop.subscribe("prices.eur", "second");
+            shop.giveUp("payments", 2, "no funds");
+        }
+        Path file = export(broker);
+
+        try (var target = new AdministeredBroker(directory.resolve("target")).start();
+                Shop shop = new Shop(target.port())) {
+            assertThat(target.larchmq("import", file.toString()).err()).contains("line 3: ", "nothing was imported");
+            assertThat(target.items("destination list")).isEmpty();
+            for (String name : List.of("first", "second"))
+                shop.context
+                        .createSharedDurableConsumer(shop.context.createTopic("prices.eur"), name)
+                        .close();
+            JMSConsumer all = shop.context.createSharedDurableConsumer(shop.context.createTopic("prices.>"), "all");
+
+            ok(target.larchmq("import", file.toString()));
+
+            assertThat(target.items("subscription list"))
+                    .map(each -> each.get("name") + "=" + each.get("lag"))
+                    .containsExactlyInAnyOrder("first=2", "second=1", "all=1");
+            assertThat(all.receive(60_000).getJMSDestination()).hasToString("topic://prices.eur");
+            assertThat(target.call("message dead")).isEqualTo(broker.call("message dead"));
+            target.call("destination create", "destination", "payments");
+            ok(target.larchmq("message", "redrive", "DLQ", "--yes"));
+            assertThat(target.unsettled("payments")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void selectsByDestinationSelectorAndRetention() throws Exception {
+        broker.call("destination set", "destination", "orders", "setting", "retention.time", "value", "1d");
+        try (Shop shop = new Shop(broker.port())) {
+            shop.send("orders", 1_200);
+            shop.sendDelayed("orders", 600);
+            shop.sendDelayed("other", 5);
+        }
+        Path selected = export(broker, "orders", "--selector=region = 'eu'");
+        ok(broker.larchmq("destination", "purge", "orders", "--yes"));
+
+        assertThat(ok(broker.larchmq("import", selected.toString(), "--to=copy")))
+                .contains("900 messages");
+        assertThat(broker.unsettled("copy")).isEqualTo(600);
+        assertThat(Files.readAllLines(export(broker, "orders", "--retained"))).hasSize(1_200);
+        assertThat(broker.larchmq("export", "orders", "missing", "--file=" + directory.resolve("failed"))
+                        .exitCode())
+                .isEqualTo(ExitCodes.NOT_FOUND);
+        assertThat(directory.toFile().list()).noneMatch(name -> name.startsWith("failed"));
+    }
+
+    @Test
+    void everyBadLineIsReportedByNumberAndNothingIsImported() throws Exception {
+        List<String> cases =
+                """
+                {"body":"cut off | malformed
+                [1] | JSON object
+                {"body":"a","body":"b"} | malformed
+                {"body":"Grüße in Latin-1"} | UTF-8
+                {"prority":1} | unknown field 'prority'
+                {"priority":10} | 'priority' must be
+                {"expiration":"2030-01-31 08:00"} | with an offset
+                {"id":"4711"} | 'id' must be
+                {"bodyType":"bytes","body":"!"} | Base64
+                {"body":5} | 'body' must be
+                {"body":{"a":[1]}} | map entry 'a'
+                {"properties":{"n":{"byte":300}}} | not a valid byte
+                {"properties":{"JMSXGroupID":"%s"}} | at most 256 bytes
+                {"body":"%s"} | limits.maxMessage
+                """.formatted("g".repeat(257), "x".repeat(2 << 20)).lines().toList();
+        String lines = cases.stream()
+                .map(each -> each.substring(0, each.indexOf(" | ")))
+                .collect(Collectors.joining("\r\n"));
+        Path file = Files.writeString(
+                directory.resolve("bad"), "{\"body\":\"good\"}\r\n\r\n" + lines, Charset.forName("ISO-8859-1"));
+
+        Ran ran = broker.larchmq("import", file.toString(), "--to=orders");
+
+        assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
+        for (int i = 0; i < cases.size(); i++) {
+            assertThat(ran.err().lines().toList().get(i))
+                    .startsWith("line " + (i + 3) + ": ")
+                    .contains(cases.get(i).substring(cases.get(i).indexOf(" | ") + 3));
+        }
+        assertThat(broker.items("destination list")).isEmpty();
+    }
+
+    @Test
+    void acceptsByteOrderMarksCrlfAndBlankLines() throws Exception {
+        String text =
+                "\uFEFF{\"destination\":\"orders\",\"body\":\"ä\",\"priority\":4.0}\r\n\r\n \t\n{\"destination\":\"orders\",\"body\":\"b\",\"priority\":\"4\"}";
+        for (String charset : List.of("UTF-8", "UTF-16LE")) {
+            Path file = Files.writeString(directory.resolve(charset), text, Charset.forName(charset));
+            assertThat(ok(broker.larchmq("import", file.toString(), "--dry-run")))
+                    .contains("Would import 2");
+            ok(broker.larchmq("import", file.toString()));
+        }
+        assertThat(previews("orders")).containsExactly("ä", "b", "ä", "b");
+    }
+
+    @Test
+    void aLimitStopsTheImportAtALineFromWhichItResumes() throws Exception {
+        String file = Files.write(
+                        directory.resolve("five"),
+                        Stream.of("a", "b", "c", "d", "e")
+                                .map("{\"body\":\"%s\"}"::formatted)
+                                .toList())
+                .toString();
+        broker.call("destination set", "destination", "orders", "setting", "limit.messages", "value", "3");
+
+        assertThat(broker.larchmq("import", file, "--to=orders").err())
+                .contains("limit.messages", "Imported 3 messages", "--from-line 4");
+
+        broker.call("destination unset", "destination", "orders");
+        ok(broker.larchmq("import", file, "--to=orders", "--from-line=4"));
+        assertThat(previews("orders")).containsExactly("a", "b", "c", "d", "e");
+        assertThat(broker.items("audit").toString()).contains("message.import").doesNotContain("body");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5_000, 50_000})
+    @Tag("integration")
+    void tenTimesTheMessagesFitTheSameHeap(int count) throws Exception {
+        Path file = Files.write(
+                directory.resolve("many"), Collections.nCopies(count, "{\"body\":\"" + "x".repeat(1_000) + "\"}"));
+        Path exported = directory.resolve("exported");
+
+        inSmallHeap(file, directory.resolve("summary"), "import", "-", "--to=orders");
+        inSmallHeap(file, exported, "export", "orders");
+
+        try (Stream<String> lines = Files.lines(exported)) {
+            assertThat(lines.count()).isEqualTo(count);
+        }
+    }
+
+    private void inSmallHeap(Path in, Path out, String... words) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx24m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                "org.larchmq.server.Main"));
+        command.addAll(List.of(words));
+        command.add("--data=" + broker.data);
+        try (var process = LarchProcess.start(
+                directory,
+                new ProcessBuilder(command).redirectInput(in.toFile()).redirectOutput(out.toFile()))) {
+            assertThat(process.awaitExit()).as(process::errors).isZero();
+        }
+    }
+
+    /** Returns how many are ready; two more are delayed. */
+    private int sendEveryKind() throws Exception {
+        byte[] large = new byte[500_000];
+        new Random(1).nextBytes(large);
+        try (JMSContext context = connect(broker, "none");
+                JMSContext lz4 = connect(broker, "lz4");
+                JMSContext zstd = connect(broker, "zstd")) {
+            Queue orders = context.createQueue("orders");
+            context.createProducer().setDeliveryDelay(1).send(orders, "was delayed");
+            await().atMost(Duration.ofMinutes(1)).until(() -> broker.unsettled("orders") == 1);
+            MapMessage map = context.createMapMessage();
+            StreamMessage stream = context.createStreamMessage();
+            for (int i = 0; i < VALUES.size(); i++) {
+                map.setObjectProperty("p" + i, VALUES.get(i));
+                map.setObject("key " + i, VALUES.get(i));
+                stream.writeObject(VALUES.get(i));
+            }
+            map.setChar("char", 'ß');
+            stream.writeBytes(new byte[] {0, -1});
+            map.setJMSCorrelationIDAsBytes(new byte[] {-1, -2});
+            map.setJMSReplyTo(context.createTemporaryTopic());
+            for (Message message : List.of(
+                    map,
+                    stream,
+                    context.createMessage(),
+                    context.createTextMessage(),
+                    context.createTextMessage(""),
+                    context.createObjectMessage(),
+                    context.createObjectMessage("object"),
+                    context.createBytesMessage(),
+                    context.createMapMessage(),
+                    context.createStreamMessage())) {
+                context.createProducer().send(orders, message);
+            }
+            context.createProducer()
+                    .setPriority(9)
+                    .setTimeToLive(DAY)
+                    .setJMSType("order")
+                    .setJMSCorrelationID("c")
+                    .setJMSReplyTo(orders)
+                    .setProperty("JMSXGroupID", "g")
+                    .send(orders, "urgent");
+            context.createProducer()
+                    .setPriority(0)
+                    .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                    .setDisableMessageTimestamp(true)
+                    .send(orders, "volatile");
+            context.createProducer().send(orders, large).send(orders, "\1".repeat(150_000));
+            lz4.createProducer().send(orders, "lz4".repeat(1_000));
+            zstd.createProducer().send(orders, HexFormat.of().formatHex(large));
+            context.createProducer()
+                    .setDeliveryDelay(DAY)
+                    .send(orders, large)
+                    .setProperty("JMS_LARCH_TAG", "later")
+                    .send(orders, "later");
+        }
+        return (int) broker.unsettled("orders");
+    }
+
+    /** Everything that the Jakarta Messaging API shows of each message. */
+    private static List<List<Object>> receive(AdministeredBroker from, int count) throws JMSException {
+        List<List<Object>> messages = new ArrayList<>();
+        try (JMSContext context = connect(from, "none");
+                JMSConsumer consumer = context.createConsumer(context.createQueue("orders"))) {
+            while (messages.size() < count) {
+                Message message = consumer.receive(60_000);
+                List<Object> seen = new ArrayList<>(Arrays.asList(
+                        message.getClass(),
+                        message.getJMSMessageID(),
+                        message.getJMSTimestamp(),
+                        message.getJMSPriority(),
+                        message.getJMSDeliveryMode(),
+                        message.getJMSExpiration(),
+                        message.getJMSDeliveryTime(),
+                        message.getJMSCorrelationIDAsBytes(),
+                        message.getJMSReplyTo(),
+                        message.getJMSType()));
+                for (Object name : Collections.list((Enumeration<?>) message.getPropertyNames()))
+                    seen.add(Arrays.asList(name, message.getObjectProperty(name.toString())));
+                try {
+                    while (message instanceof StreamMessage stream) seen.add(stream.readObject());
+                    seen.add(message.getBody(Object.class));
+                } catch (MessageEOFException end) {
+                    seen.add("end of stream");
+                }
+                seen.replaceAll(value -> value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value);
+                messages.add(seen);
+            }
+        }
+        return messages;
+    }
+
+    private static List<String> due(AdministeredBroker of) throws IOException {
+        return of.items("schedule list").stream()
+                .map(each -> each.get("id") + " " + each.get("due"))
+                .toList();
+    }
+
+    private List<Object> previews(String queue) throws IOException {
+        return broker.items("message browse", "queue", queue).stream()
+                .map(each -> each.get("preview"))
+                .toList();
+    }
+
+    private static JMSContext connect(AdministeredBroker to, String compression) {
+        return new LarchConnectionFactory("tcp://127.0.0.1:" + to.port() + "?compression=" + compression)
+                .createContext();
+    }
+
+    private Path export(AdministeredBroker from, String... arguments) {
+        Path file = directory.resolve(UUID.randomUUID() + ".jsonl");
+        ok(from.larchmq(Stream.concat(Stream.of("export", "--file=" + file), Stream.of(arguments))
+                .toArray(String[]::new)));
+        return file;
+    }
+
+    private static String ok(Ran ran) {
+        assertThat(ran.exitCode()).as(ran.err()).isZero();
+        return ran.out();
+    }
+}
