@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             DiskFull.class,
             BitFlips.class,
             ManyQueues.class,
+            RetainedMessages.class,
             JobKill.class,
             Watched.class,
             LargeMessages.class,
