@@ -27,6 +27,9 @@ import org.larchmq.message.GroupId;
  * </pre>
  */
 public final class ConsumerInbox implements ReturnNotes {
+    /** After so many second deliveries in a row were processed, the consumer is taken to be in a replay. */
+    private static final int REPLAY_THRESHOLD = 2048;
+
     private final int id;
     private final SessionInbox session;
     private final LarchDestination destination;
@@ -51,6 +54,7 @@ public final class ConsumerInbox implements ReturnNotes {
     private int losses;
     private int handedAfter;
     private boolean announced;
+    private long secondDeliveries;
     private MessageListener listener;
     private boolean ready;
     private boolean dirty;
@@ -148,6 +152,7 @@ public final class ConsumerInbox implements ReturnNotes {
         current = null;
         lastSeen = 0;
         announced = false;
+        secondDeliveries = 0;
         dirty = false;
         return held;
     }
@@ -261,10 +266,13 @@ public final class ConsumerInbox implements ReturnNotes {
 
     /**
      * Whether the broker must learn that this message is handed over: the first one here, and each that was delivered
-     * before. For the others the acknowledgements say enough.
+     * before. For the others the acknowledgements say enough. A long replay is treated like first deliveries, which saves a
+     * socket write per message: a message that crashes it comes early to the next consumer, which announces it.
      */
     boolean isToAnnounce(Delivered message) {
-        if (!tracked || announced && message.deliveryCount() <= 1) return false;
+        secondDeliveries = message.deliveryCount() == 2 ? secondDeliveries + 1 : 0;
+        boolean isReplay = secondDeliveries - delivered.messages() > REPLAY_THRESHOLD;
+        if (!tracked || announced && (message.deliveryCount() <= 1 || isReplay)) return false;
         announced = true;
         return true;
     }

@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.Connection;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.concurrent.CountDownLatch;
@@ -72,6 +73,20 @@ class AnnouncingTest {
 
         assertThat(seen()).isEqualTo(1);
         assertThat(seen()).isEqualTo(4);
+    }
+
+    @Test
+    void longReplayIsAnnouncedUntilSomeOfItIsAcknowledged() throws Exception {
+        broker.answers(FrameType.ACK);
+        MessageConsumer consumer = consumer(Session.CLIENT_ACKNOWLEDGE);
+        broker.deliver(1, 1, 2, Encoded.texts(2_200));
+        broker.deliver(1, 2_201, 3, Encoded.text("has failed twice"));
+        for (int sequence = 1; sequence <= 2_201; sequence++) {
+            Message message = consumer.receive(10_000);
+            if (sequence == 2_100) message.acknowledge();
+        }
+        for (int sequence = 1; sequence <= 2_100; sequence++) assertThat(seen()).isEqualTo(sequence);
+        assertThat(seen()).isEqualTo(2_201);
     }
 
     @Test
