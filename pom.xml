@@ -27,6 +27,7 @@
     <module>broker</module>
     <module>upgrade</module>
     <module>jms-provider</module>
+    <module>protocol-amqp</module>
     <module>embedded</module>
     <module>spring-boot-starter</module>
     <module>ra-adapter</module>
@@ -53,6 +54,8 @@
     <automatic.module.name>org.larchmq</automatic.module.name>
 
     <netty.version>4.2.18.Final</netty.version>
+    <protonj2.version>1.5.0</protonj2.version>
+    <qpid-jms.version>2.10.0</qpid-jms.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
@@ -70,6 +73,7 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-amqp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-larch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId><version>${project.version}</version></dependency>
@@ -102,6 +106,8 @@
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>3.2</version></dependency>
+      <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId><version>${protonj2.version}</version></dependency>
+      <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><version>${qpid-jms.version}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>5.5.7.Final</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>12.1.15</version></dependency>
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>3.2.4</version><type>pom</type><scope>import</scope></dependency>

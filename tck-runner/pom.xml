@@ -32,6 +32,8 @@
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>test</scope></dependency>
     <!-- what applications put between themselves and a provider -->
+    <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-amqp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.messaginghub</groupId><artifactId>pooled-jms</artifactId><version>${pooled-jms.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jms</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
@@ -77,6 +79,29 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>soak</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- the conformance suite again, over AMQP -->
+                <id>qpid-jms</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <includes><include>**/conformance/chapter*/*Test.java</include></includes>
+                  <reportNameSuffix>qpid</reportNameSuffix>
+                  <systemPropertyVariables><conformance.client>qpid</conformance.client></systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- mvn -Ptck verify: fetches the official TCK and runs it; not part of any other build -->
       <id>tck</id>

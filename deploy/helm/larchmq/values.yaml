@@ -17,6 +17,9 @@ tlsSecret: larchmq-tls
 # A Secret with users.yaml, as `larchmq user add` writes it: the first users of the cluster.
 usersSecret: larchmq-users
 
+# Further client protocols, served with TLS on their conventional ports, such as [amqp].
+protocols: []
+
 clusterDomain: cluster.local
 
 storage:

@@ -29,3 +29,6 @@ spec:
   selector: {{- include "larchmq.labels" . | nindent 4 }}
   ports:
     - {name: clients, port: 5683}
+    {{- if has "amqp" (.Values.protocols | default list) }}
+    - {name: amqps, port: 5671}
+    {{- end }}

@@ -76,6 +76,9 @@ spec:
             - --set=tls.trust=/etc/larchmq/tls/ca.crt
             - --set=security.anonymous=false
             - --set=security.usersFile=/tmp/users.yaml
+            {{- with .Values.protocols }}
+            - --protocols={{ join "," . }}
+            {{- end }}
             {{- range $name, $value := .Values.settings }}
             - {{ printf "--set=%s=%v" $name $value | quote }}
             {{- end }}
@@ -96,6 +99,9 @@ spec:
             - {name: links, containerPort: 5682}
             - {name: clients, containerPort: 5683}
             - {name: jgroups, containerPort: 5684}
+            {{- if has "amqp" (.Values.protocols | default list) }}
+            - {name: amqps, containerPort: 5671}
+            {{- end }}
           # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:

@@ -52,6 +52,19 @@ network:
   ## uncompressed. Consumers need the matching library.
   # compression: lz4,zstd
 
+  ## Further client protocols to serve on their conventional ports: amqp. Setting one of a protocol's
+  ## ports also opens that port. none: only the native protocol.
+  # protocols: none
+
+amqp:
+  ## Port for AMQP 1.0 without TLS, on the same address as network.port. 0 picks a free port. auto:
+  ## 5672 if network.protocols has amqp, otherwise closed.
+  # port: auto
+
+  ## Port for AMQP 1.0 with TLS, when tls.certificate is set. 0 picks a free port. auto: 5671 if
+  ## network.protocols has amqp, otherwise closed.
+  # tlsPort: auto
+
 tls:
   ## The broker's certificate chain, leaf first: PEM, DER, PKCS#7, PKCS12 or JKS. Relative paths of
   ## TLS files are resolved against the data directory. A replaced file applies to new connections

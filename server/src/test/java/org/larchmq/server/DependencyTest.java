@@ -37,6 +37,7 @@ class DependencyTest {
                         "org.larchmq.message",
                         "org.larchmq.tls",
                         "org.larchmq.scram",
+                        "org.larchmq.protocol.amqp",
                         "org.larchmq.protocol.connection",
                         "org.larchmq.upgrade",
                         "org.larchmq.broker.access",

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads the keys by which an encoded message can be found: its JMSCorrelationID and the words of {@value #PROPERTY}. The
+ * Reads the keys by which an encoded message can be found: its JMSCorrelationID, its foreign id and the words of {@value #PROPERTY}. The
  * hashes are stored in index files and trace events, so they must not change. Reusable; not thread safe.
  */
 @NullMarked
@@ -30,6 +30,10 @@ public final class MessageKeys {
         try {
             in.reset(message, MessageLayout.headersAt(at), MessageLayout.propertiesAt(message, at));
             if ((in.getUnsignedByte() & MessageLayout.HAS_CORRELATION_ID) != 0) {
+                int length = in.getSize();
+                if (length > 0 && length <= MAX_KEY_BYTES) visitor.key(message, in.position(), length);
+            }
+            if (OptionalHeaders.find(message, at, MessageLayout.HAS_FOREIGN_ID, in)) {
                 int length = in.getSize();
                 if (length > 0 && length <= MAX_KEY_BYTES) visitor.key(message, in.position(), length);
             }

@@ -83,7 +83,7 @@ public final class Tunnels {
     public CompletableFuture<Channel> open(String address, byte[] preamble, ChannelHandler stream) {
         Dial dial = new Dial(address, preamble, stream);
         queued.add(dial);
-        var unused = dial.result.whenComplete((channel, failure) -> {
+        dial.result.whenComplete((channel, failure) -> {
             if (failure != null && dial.channel != null) dial.channel.close();
             if (!queued.remove(dial)) dialing--;
             dialNext();

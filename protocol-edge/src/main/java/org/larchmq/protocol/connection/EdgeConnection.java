@@ -272,7 +272,7 @@ public final class EdgeConnection implements SessionHost {
     private void detect() {
         long prefix = input.unread().getLong(input.unread().readerIndex());
         if (!protocol.recognizes(prefix)) {
-            channel.write(Unpooled.wrappedBuffer(protocol.mismatchReply()));
+            channel.writeAndFlush(Unpooled.wrappedBuffer(protocol.mismatchReply()));
             throw ProtocolException.malformed("this is " + ProtocolDetector.describe(prefix)
                     + ", and this port expects " + protocol.name() + "; check the client's port and TLS settings");
         }
@@ -407,6 +407,7 @@ public final class EdgeConnection implements SessionHost {
     // ---- the end
 
     private void failed(Throwable failure) {
+
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof ProtocolException refused) {

@@ -26,7 +26,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter implements Protoco
     void start(RelayTransport transport, Runnable established) {
         pauseClient(true);
         opening = transport.openToLeader(client.route().encode(), this);
-        var unused = opening.whenComplete((channel, failure) -> {
+        opening.whenComplete((channel, failure) -> {
             if (failure != null) {
                 client.refuse(ErrorCode.NOT_LEADER, String.valueOf(failure.getMessage()));
                 return;

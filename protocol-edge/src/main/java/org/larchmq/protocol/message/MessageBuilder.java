@@ -14,17 +14,18 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Values;
-import org.larchmq.wire.Protocol;
 
 /** Collects and validates the headers and properties of one message. Invalid values throw a {@link ProtocolException}. */
 @NullMarked
 public final class MessageBuilder {
-    /** The limit of everything but the body. */
-    public static final int MAX_HEAD_BYTES = Protocol.LARGE_MESSAGE_BYTES;
+    /** The limit of everything but the body. An opaque header may repeat the properties. */
+    public static final int MAX_HEAD_BYTES = 512 << 10;
 
     public static final int DEFAULT_PRIORITY = 4;
 
     private static final int MAX_PROPERTIES = 0xFFFF;
+    /** The encoded length of a name must fit two bytes. */
+    private static final int MAX_NAME_CHARS = 0xFFFF / 3;
 
     private final Map<String, @Nullable Object> properties = new LinkedHashMap<>();
     private int bodyType = MessageLayout.BODY_BYTES;
@@ -110,8 +111,8 @@ public final class MessageBuilder {
 
     /** @param value null, a String, a Boolean, or a boxed number */
     public MessageBuilder property(String name, @Nullable Object value) {
-        if (name.isEmpty() || name.length() > Names.MAX_NAME_BYTES) {
-            throw ProtocolException.malformed("a property name must have 1 to " + Names.MAX_NAME_BYTES + " characters");
+        if (name.isEmpty() || name.length() > MAX_NAME_CHARS) {
+            throw ProtocolException.malformed("a property name must have 1 to " + MAX_NAME_CHARS + " characters");
         }
         if (properties.size() == MAX_PROPERTIES)
             throw ProtocolException.malformed("a message has at most " + MAX_PROPERTIES + " properties");

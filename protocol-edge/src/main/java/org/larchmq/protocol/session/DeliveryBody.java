@@ -96,7 +96,7 @@ public final class DeliveryBody implements AutoCloseable {
         if (!isCompressed && (parts == null || mayStream)) return true;
         if (reservedBytes == 0 && !reserve(maxBodyBytes)) {
             isWaiting = true;
-            var unused = host.schedule(
+            host.schedule(
                     () -> {
                         isWaiting = false;
                         resume.run();
@@ -149,7 +149,7 @@ public final class DeliveryBody implements AutoCloseable {
             return true;
         }
         isWaiting = true;
-        var unused = CompletableFuture.supplyAsync(() -> decompress(compression, compressed))
+        CompletableFuture.supplyAsync(() -> decompress(compression, compressed))
                 .whenComplete((body, error) -> host.execute(() -> {
                     isWaiting = false;
                     if (error == null) message.replaceBody(body);

@@ -30,8 +30,14 @@ final class SettingOptions {
     @Option(names = "--host", paramLabel = "H", description = "Short for --set network.host=H.")
     private String host;
 
+    @Option(
+            names = "--protocols",
+            paramLabel = "LIST",
+            description = "Further client protocols, such as amqp. Short for --set network.protocols=LIST.")
+    private String protocols;
+
     boolean areGiven() {
-        return file != null || !settings.isEmpty() || port != null || host != null;
+        return file != null || !settings.isEmpty() || port != null || host != null || protocols != null;
     }
 
     Configuration load() {
@@ -44,6 +50,7 @@ final class SettingOptions {
         for (String setting : settings) given.add(Given.parse(setting));
         if (host != null) given.add(new Given("network.host", host, Origin.option("--host")));
         if (port != null) given.add(new Given("network.port", port, Origin.option("--port")));
+        if (protocols != null) given.add(new Given("network.protocols", protocols, Origin.option("--protocols")));
         return Configuration.load(configurationFile(), System.getenv(), given);
     }
 

@@ -55,7 +55,11 @@ final class StartCommand implements Callable<Integer> {
             var administration =
                     new Administration(broker, configuration, () -> settings.load(cluster.settings()), secret.text());
             return new BrokerProcess(
-                            broker, member, administration, spec.commandLine().getOut())
+                            broker,
+                            member,
+                            configuration.protocolPorts(),
+                            administration,
+                            spec.commandLine().getOut())
                     .run();
         } catch (BrokerStartException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);

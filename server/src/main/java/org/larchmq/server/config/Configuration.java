@@ -33,6 +33,7 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
 import org.larchmq.message.TextValues;
 import org.larchmq.message.Units;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.server.security.SecuritySettings;
 import org.larchmq.server.security.SubjectPattern;
 import org.larchmq.tls.Password;
@@ -216,6 +217,7 @@ public final class Configuration {
      */
     public BrokerSettings brokerSettings(Path dataDirectory, Authenticator authenticator) {
         security(dataDirectory); // checks its settings too
+        protocolPorts();
         try {
             return new BrokerSettings(
                     dataDirectory,
@@ -283,6 +285,16 @@ public final class Configuration {
     public AdminSettings admin() {
         try {
             return AdminSettings.of(this::parsed);
+        } catch (IllegalArgumentException e) {
+            throw outOfRange(e.getMessage());
+        }
+    }
+
+    /** The ports of other protocols. @throws ConfigException as {@link #brokerSettings} does */
+    public List<ProtocolPort> protocolPorts() {
+        try {
+            return ProtocolSettings.ports(
+                    this::parsed, !parsed(SettingKeys.TLS_CERTIFICATE).equals(SettingKey.AUTO));
         } catch (IllegalArgumentException e) {
             throw outOfRange(e.getMessage());
         }

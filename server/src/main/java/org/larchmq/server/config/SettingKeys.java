@@ -106,6 +106,10 @@ public final class SettingKeys {
             "Compression algorithms that producers may use for message bodies; with none they send"
                     + " uncompressed. Consumers need the matching library.");
 
+    static {
+        TABLE.addAll(ProtocolSettings.keys());
+    }
+
     static final SettingKey TLS_CERTIFICATE = optional(
             "tls.certificate",
             TEXT,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,6 +17,7 @@ import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.StartListener;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.server.output.BoundedOutput;
 import org.larchmq.server.output.LogAppender;
 import org.slf4j.Logger;
@@ -62,15 +64,14 @@ public final class BrokerProcess {
     public BrokerProcess(
             BrokerSettings settings,
             Optional<ClusterSettings> cluster,
+            List<ProtocolPort> protocolPorts,
             Administration administration,
             PrintWriter out) {
         this(
                 settings,
                 administration,
                 out,
-                (broker, starting) -> cluster.isEmpty()
-                        ? Broker.start(broker, starting)
-                        : Broker.startMember(broker, cluster.get(), starting));
+                (broker, starting) -> Broker.start(broker, cluster, protocolPorts, starting));
     }
 
     BrokerProcess(BrokerSettings settings, Administration administration, PrintWriter out, Starter starter) {

@@ -28,6 +28,7 @@ import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.server.config.Configuration.Given;
 import org.larchmq.server.config.Configuration.Value;
 import org.larchmq.server.security.SecuritySettings;
@@ -65,6 +66,7 @@ class ConfigurationTest {
         texts.put("network.heartbeat", "1005ms");
         texts.put("network.sendWindow", "1006KiB");
         texts.put("network.compression", "zstd");
+        texts.putAll(Map.of("network.protocols", "amqp", "amqp.port", "75", "amqp.tlsPort", "76"));
         texts.put("tls.certificate", "/certificate.pem");
         texts.put("tls.key", "/key.pem");
         texts.put("tls.keyPasswordFile", "/password");
@@ -131,6 +133,7 @@ class ConfigurationTest {
 
         assertThat(configuration.admin())
                 .isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
+        assertThat(configuration.protocolPorts()).extracting(ProtocolPort::port).containsExactly(75, 76);
         assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
         assertThat(settings.store().retention()).isEqualTo(new RetentionLimits(208 << 20, 209));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {

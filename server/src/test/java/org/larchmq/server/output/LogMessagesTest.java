@@ -17,6 +17,7 @@ class LogMessagesTest {
     private static final List<String> MODULES = List.of(
             "store",
             "broker-core",
+            "protocol-amqp",
             "protocol-edge",
             "protocol-larch",
             "cluster",

@@ -11,9 +11,11 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
+import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
+import jakarta.jms.TopicConnectionFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,9 @@ public abstract class AgainstBroker {
     static final LarchMQExtension BROKER =
             new LarchMQExtension(EmbeddedLarchMQ.builder().user(USER, PASSWORD));
 
+    @RegisterExtension
+    static final QpidJms QPID = new QpidJms();
+
     /** New brokers that the tests use in place of that one; see tck-runner/cluster. */
     private static final String ELSEWHERE = System.getProperty("conformance.uri");
 
@@ -49,7 +54,16 @@ public abstract class AgainstBroker {
         while (!opened.isEmpty()) opened.pop().close();
     }
 
-    protected static LarchConnectionFactory factory() {
+    protected static QueueConnectionFactory queueFactory() {
+        return (QueueConnectionFactory) factory();
+    }
+
+    protected static TopicConnectionFactory topicFactory() {
+        return (TopicConnectionFactory) factory();
+    }
+
+    protected static ConnectionFactory factory() {
+        if (QpidJms.IS_SELECTED) return QPID.factory("");
         return ELSEWHERE == null ? BROKER.connectionFactory() : new LarchConnectionFactory(ELSEWHERE);
     }
 
@@ -60,6 +74,7 @@ public abstract class AgainstBroker {
 
     /** Options as in a URI, such as {@code prefetch=0&clientId=x}. */
     protected static ConnectionFactory factory(String options) {
+        if (QpidJms.IS_SELECTED) return QPID.factory(options);
         return new LarchConnectionFactory(uri() + "?" + options);
     }
 

@@ -155,7 +155,7 @@ class QueueTest extends AgainstBroker {
                 throw new AssertionError(e);
             }
         });
-        QueueConnection connection = closeLater(factory().createQueueConnection());
+        QueueConnection connection = closeLater(queueFactory().createQueueConnection());
         connection.start();
         QueueSession session = connection.createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         QueueRequestor requestor = new QueueRequestor(session, queue);
@@ -180,7 +180,7 @@ class QueueTest extends AgainstBroker {
                 throw new AssertionError(e);
             }
         });
-        TopicConnection connection = closeLater(factory().createTopicConnection());
+        TopicConnection connection = closeLater(topicFactory().createTopicConnection());
         connection.start();
         TopicSession session = connection.createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         TopicRequestor requestor = new TopicRequestor(session, topic);
@@ -193,7 +193,7 @@ class QueueTest extends AgainstBroker {
     @Test
     void aQueueRequestorNeedsAQueue() throws JMSException {
         QueueSession session =
-                closeLater(factory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(queueFactory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         assertThatThrownBy(() -> new QueueRequestor(session, null)).isInstanceOf(InvalidDestinationException.class);
     }
 

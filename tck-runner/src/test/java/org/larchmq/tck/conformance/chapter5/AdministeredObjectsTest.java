@@ -36,7 +36,7 @@ class AdministeredObjectsTest extends AgainstBroker {
     private static Context naming() throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "org.larchmq.jms.LarchInitialContextFactory");
-        environment.put(Context.PROVIDER_URL, factory().getUri());
+        environment.put(Context.PROVIDER_URL, uri());
         return new InitialContext(environment);
     }
 

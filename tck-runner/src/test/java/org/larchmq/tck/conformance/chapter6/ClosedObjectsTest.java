@@ -81,7 +81,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("queueConnectionCalls")
     void ofAClosedQueueConnection(Call<QueueConnection> method) throws JMSException {
-        QueueConnection connection = closeLater(factory().createQueueConnection());
+        QueueConnection connection = closeLater(queueFactory().createQueueConnection());
         connection.close();
         assertThatThrownBy(() -> method.on(connection)).isInstanceOf(IllegalStateException.class);
     }
@@ -98,7 +98,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("topicConnectionCalls")
     void ofAClosedTopicConnection(Call<TopicConnection> method) throws JMSException {
-        TopicConnection connection = closeLater(factory().createTopicConnection());
+        TopicConnection connection = closeLater(topicFactory().createTopicConnection());
         connection.close();
         assertThatThrownBy(() -> method.on(connection)).isInstanceOf(IllegalStateException.class);
     }
@@ -298,7 +298,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @MethodSource("queueSessionCalls")
     void ofAClosedQueueSession(Call<QueueSession> method) throws JMSException {
         QueueSession session =
-                closeLater(factory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(queueFactory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         session.close();
         assertThatThrownBy(() -> method.on(session)).isInstanceOf(IllegalStateException.class);
     }
@@ -318,7 +318,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @MethodSource("topicSessionCalls")
     void ofAClosedTopicSession(Call<TopicSession> method) throws JMSException {
         TopicSession session =
-                closeLater(factory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(topicFactory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         session.close();
         assertThatThrownBy(() -> method.on(session)).isInstanceOf(IllegalStateException.class);
     }
@@ -336,7 +336,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("senderCalls")
     void ofAClosedSender(Call<QueueSender> method) throws JMSException {
-        QueueSender sender = closeLater(factory().createQueueConnection())
+        QueueSender sender = closeLater(queueFactory().createQueueConnection())
                 .createQueueSession(false, Session.AUTO_ACKNOWLEDGE)
                 .createSender(QUEUE);
         sender.close();
@@ -356,7 +356,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("publisherCalls")
     void ofAClosedPublisher(Call<TopicPublisher> method) throws JMSException {
-        TopicPublisher publisher = closeLater(factory().createTopicConnection())
+        TopicPublisher publisher = closeLater(topicFactory().createTopicConnection())
                 .createTopicSession(false, Session.AUTO_ACKNOWLEDGE)
                 .createPublisher(TOPIC);
         publisher.close();
@@ -373,7 +373,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("receiverCalls")
     void ofAClosedReceiver(Call<QueueReceiver> method) throws JMSException {
-        QueueReceiver receiver = closeLater(factory().createQueueConnection())
+        QueueReceiver receiver = closeLater(queueFactory().createQueueConnection())
                 .createQueueSession(false, Session.AUTO_ACKNOWLEDGE)
                 .createReceiver(QUEUE);
         receiver.close();
@@ -391,7 +391,7 @@ class ClosedObjectsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("subscriberCalls")
     void ofAClosedSubscriber(Call<TopicSubscriber> method) throws JMSException {
-        TopicSubscriber subscriber = closeLater(factory().createTopicConnection())
+        TopicSubscriber subscriber = closeLater(topicFactory().createTopicConnection())
                 .createTopicSession(false, Session.AUTO_ACKNOWLEDGE)
                 .createSubscriber(TOPIC);
         subscriber.close();

@@ -46,10 +46,10 @@ class ConnectionTest extends AgainstBroker {
                 call("createConnection", f -> f.createConnection(USER, "wrong").close()),
                 call(
                         "createConnection of a queue",
-                        f -> factory().createQueueConnection(USER, "wrong").close()),
+                        f -> queueFactory().createQueueConnection(USER, "wrong").close()),
                 call(
                         "createConnection of a topic",
-                        f -> factory().createTopicConnection(USER, "wrong").close()),
+                        f -> topicFactory().createTopicConnection(USER, "wrong").close()),
                 call(
                         "createConnection of an unknown user",
                         f -> f.createConnection("nobody", PASSWORD).close()));

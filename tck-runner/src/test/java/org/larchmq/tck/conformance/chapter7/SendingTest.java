@@ -233,7 +233,7 @@ class SendingTest extends AgainstBroker {
     void aQueueSenderSends() throws JMSException {
         Queue queue = newQueue();
         QueueSession session =
-                closeLater(factory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(queueFactory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         QueueSender sender = session.createSender(queue);
         assertThat(sender.getQueue()).isEqualTo(queue);
         sender.send(session.createTextMessage("one"));
@@ -252,7 +252,7 @@ class SendingTest extends AgainstBroker {
     @Test
     void aTopicPublisherPublishes() throws JMSException {
         Topic topic = newTopic();
-        var connection = closeLater(factory().createTopicConnection());
+        var connection = closeLater(topicFactory().createTopicConnection());
         connection.start();
         TopicSession session = connection.createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         TopicSubscriber subscriber = session.createSubscriber(topic);

@@ -99,7 +99,7 @@ class ReceivingTest extends AgainstBroker {
     @Test
     void aQueueReceiverReceives() throws JMSException {
         Queue queue = newQueue();
-        var connection = closeLater(factory().createQueueConnection());
+        var connection = closeLater(queueFactory().createQueueConnection());
         connection.start();
         QueueSession session = connection.createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         QueueReceiver receiver = session.createReceiver(queue, "a = 1");

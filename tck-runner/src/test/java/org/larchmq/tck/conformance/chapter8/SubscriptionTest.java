@@ -114,7 +114,8 @@ class SubscriptionTest extends AgainstBroker {
     @Test
     void aTopicSubscriberTellsItsTopicAndNoLocal() throws JMSException {
         Topic topic = newTopic();
-        var session = closeLater(factory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
+        var session =
+                closeLater(topicFactory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         TopicSubscriber subscriber = session.createSubscriber(topic, "a = 1", true);
         assertThat(subscriber.getTopic()).isEqualTo(topic);
         assertThat(subscriber.getNoLocal()).isTrue();

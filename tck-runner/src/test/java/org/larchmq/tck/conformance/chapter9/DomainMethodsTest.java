@@ -45,7 +45,7 @@ class DomainMethodsTest extends AgainstBroker {
     @ParameterizedTest
     @MethodSource("ofQueueConnections")
     void aQueueConnectionDoesNotHave(Call<QueueConnection> method) throws JMSException {
-        QueueConnection connection = closeLater(factory().createQueueConnection());
+        QueueConnection connection = closeLater(queueFactory().createQueueConnection());
         assertThatThrownBy(() -> method.on(connection)).isInstanceOf(IllegalStateException.class);
     }
 
@@ -72,7 +72,7 @@ class DomainMethodsTest extends AgainstBroker {
     @MethodSource("ofQueueSessions")
     void aQueueSessionDoesNotHave(Call<QueueSession> method) throws JMSException {
         QueueSession session =
-                closeLater(factory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(queueFactory().createQueueConnection()).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         assertThatThrownBy(() -> method.on(session)).isInstanceOf(IllegalStateException.class);
     }
 
@@ -88,15 +88,15 @@ class DomainMethodsTest extends AgainstBroker {
     @MethodSource("ofTopicSessions")
     void aTopicSessionDoesNotHave(Call<TopicSession> method) throws JMSException {
         TopicSession session =
-                closeLater(factory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
+                closeLater(topicFactory().createTopicConnection()).createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         assertThatThrownBy(() -> method.on(session)).isInstanceOf(IllegalStateException.class);
     }
 
     @Section("2.5")
     @Test
     void oneFactoryServesAllApis() throws JMSException {
-        try (QueueConnection queues = factory().createQueueConnection(USER, PASSWORD);
-                TopicConnection topics = factory().createTopicConnection(USER, PASSWORD)) {
+        try (QueueConnection queues = queueFactory().createQueueConnection(USER, PASSWORD);
+                TopicConnection topics = topicFactory().createTopicConnection(USER, PASSWORD)) {
             assertThat(queues.createQueueSession(true, 0).getTransacted()).isTrue();
             assertThat(topics.createTopicSession(true, 0).getTransacted()).isTrue();
             assertThat(queues.createSession()).isNotNull();

@@ -1,0 +1,128 @@
+"""Runs the programs of samples/amqp against brokers of the distribution, with TLS and a login."""
+import contextlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+HOME = ROOT / "server/target/larchmq"
+SAMPLES = ROOT / "samples/amqp"
+BUILD = SAMPLES / "target"
+PASSWORD = os.urandom(12).hex()
+JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+CLIENTS = {
+    "python": ["/usr/bin/python3", SAMPLES / "orders.py"],
+    "node": ["node", SAMPLES / "orders.js"],
+    "cpp": [BUILD / "orders"],
+    "java": ["java", *JVM, "-Djavax.net.ssl.trustStore=trust.p12", f"-Djavax.net.ssl.trustStorePassword={PASSWORD}",
+             "-cp", f"{BUILD}:{BUILD}/dependency/*", "Orders"],
+}
+processes = []
+
+
+def run(*command, succeeds=True, **options) -> str:
+    """Returns the output, or the errors of a command that must fail."""
+    result = subprocess.run(command, capture_output=True, text=True, timeout=180, **options)
+    assert (result.returncode == 0) == succeeds, f"{command} exited with {result.returncode}: {result.stdout}{result.stderr}"
+    return result.stdout if succeeds else result.stderr
+
+
+def start(*command, **options) -> subprocess.Popen:
+    processes.append(subprocess.Popen(command, text=True, **options))
+    return processes[-1]
+
+
+def wait_for(what: str, condition):
+    deadline = time.monotonic() + 120
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timed out waiting for {what}"
+        time.sleep(0.05)
+    return result
+
+
+def larchmq(*arguments, **options) -> str:
+    return run(HOME / "bin/larchmq", *arguments, **options)
+
+
+def build_clients() -> None:
+    def make(target: str, source: Path, *command) -> None:
+        if not (BUILD / target).exists() or (BUILD / target).stat().st_mtime < source.stat().st_mtime:
+            run(*command, cwd=SAMPLES)
+
+    BUILD.mkdir(exist_ok=True)
+    shutil.copy(SAMPLES / "package.json", BUILD)
+    drain = ROOT / ".ci/amqp/DrainQueue.java"
+    make("node_modules", SAMPLES / "package.json", "npm", "install", "--no-audit", "--prefix", BUILD)
+    make("orders", SAMPLES / "orders.cpp", "g++", "orders.cpp", "-lqpid-proton-cpp", "-o", BUILD / "orders")
+    make("dependency", SAMPLES / "pom.xml", "mvn", "-B", "-q", "dependency:copy-dependencies")
+    make("Orders.class", SAMPLES / "Orders.java", "javac", "-cp", f"{BUILD}/dependency/*", "-d", BUILD, "Orders.java")
+    make("DrainQueue.class", drain, "javac", "-cp", f"{HOME}/client/*", "-d", BUILD, drain)
+
+
+@contextlib.contextmanager
+def workspace():
+    """A directory with a certificate, and the user shop in the data of broker 0. It is kept after a failure."""
+    build_clients()
+    work = tempfile.mkdtemp(prefix="larchmq-amqp-")
+    os.chdir(work)
+    print("Working in", work, flush=True)
+    try:
+        larchmq("tls", "self-signed", "tls", "--name", "localhost,127.0.0.1")
+        run("keytool", "-importcert", "-noprompt", "-file", "tls/certificate.pem", "-keystore", "trust.p12", "-storepass", PASSWORD)
+        larchmq("role", "add", "shop", "--data", "data0")
+        larchmq("permission", "grant", "shop", "all", "#", "--data", "data0")
+        larchmq("user", "add", "shop", "--roles", "shop", "--data", "data0", input=PASSWORD)
+        yield
+    finally:
+        for process in processes:
+            process.kill()
+            process.wait()
+    shutil.rmtree(work)
+
+
+class Broker:
+    def __init__(self, number: int, *options: str, port: int = 0):
+        self.data = f"data{number}"
+        Path(self.data).mkdir(mode=0o700, exist_ok=True)
+        self.log = Path(f"broker{number}-{len(processes)}.log")
+        settings = ["amqp.port=0", "amqp.tlsPort=0", "redelivery.delays=100ms", "tls.certificate=../tls/certificate.pem",
+                    "tls.key=../tls/key.pem", "tls.trust=../tls/certificate.pem"]
+        with self.log.open("w") as log:
+            self.process = start(HOME / "bin/larchmq", "start", "--data", self.data, f"--port={port}",
+                                 *(f"--set={setting}" for setting in settings), *options, stdout=log, stderr=log,
+                                 env=os.environ | {"LARCHMQ_JAVA_OPTS": " ".join(["-Xmx512m", *JVM])})
+        self.native_url = self.await_log(r"LarchMQ ready on (\S+)")[1]
+        self.port = int(self.await_log(r"amqp.port is open on \S+:(\d+)")[1])
+        self.tls_port = int(self.await_log(r"amqp.tlsPort is open on \S+:(\d+)")[1])
+
+    def await_log(self, pattern: str) -> re.Match:
+        def found():
+            assert self.process.poll() is None, self.log.read_text()
+            return re.search(pattern, self.log.read_text())
+        return wait_for(f"'{pattern}' in {self.log}", found)
+
+    def environment(self, **changed: str) -> dict:
+        """For a sample program. An empty value removes a variable."""
+        variables = os.environ | {"AMQP_URL": f"amqps://localhost:{self.tls_port}", "AMQP_USER": "shop", "AMQP_PASSWORD": PASSWORD,
+                                  "AMQP_CA": "tls/certificate.pem", "NODE_PATH": f"{BUILD}/node_modules"} | changed
+        return {name: value for name, value in variables.items() if value}
+
+    def administer(self, *arguments: str, **options) -> str:
+        return larchmq(*arguments, "--data", self.data, **options)
+
+    def audit(self) -> list:
+        return [json.loads(line) for line in Path(self.data, "audit.jsonl").read_text().split("\n")[:-1]]
+
+    def drain(self, queue: str, home: Path = HOME) -> list:
+        """Consumes a queue with the native client of a distribution."""
+        return run("java", *JVM, "-cp", f"{BUILD}:{home}/client/*", "DrainQueue", self.native_url, queue).splitlines()
+
+
+def assert_no_internal_errors() -> None:
+    for log in Path().glob("broker*.log"):
+        assert not re.search("LMQ(209|30[12])|LEAK", log.read_text()), log.read_text()

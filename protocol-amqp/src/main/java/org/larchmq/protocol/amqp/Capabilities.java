@@ -1,0 +1,25 @@
+package org.larchmq.protocol.amqp;
+
+import java.util.Arrays;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The capabilities that JMS clients negotiate. */
+@NullMarked
+final class Capabilities {
+    static final Symbol ANONYMOUS_RELAY = Symbol.valueOf("ANONYMOUS-RELAY");
+    static final Symbol DELAYED_DELIVERY = Symbol.valueOf("DELAYED_DELIVERY");
+    static final Symbol SHARED_SUBSCRIPTIONS = Symbol.valueOf("SHARED-SUBS");
+    static final Symbol SOLE_CONNECTION = Symbol.valueOf("sole-connection-for-container");
+    static final Symbol TOPIC = Symbol.valueOf("topic");
+    static final Symbol TEMPORARY_TOPIC = Symbol.valueOf("temporary-topic");
+    static final Symbol SHARED = Symbol.valueOf("shared");
+    static final Symbol GLOBAL = Symbol.valueOf("global");
+
+    private Capabilities() {}
+
+    static boolean has(Symbol @Nullable [] capabilities, Symbol wanted) {
+        return capabilities != null && Arrays.asList(capabilities).contains(wanted);
+    }
+}

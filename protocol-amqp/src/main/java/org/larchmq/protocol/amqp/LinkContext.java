@@ -1,0 +1,21 @@
+package org.larchmq.protocol.amqp;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.session.EdgeSession;
+
+/**
+ * What the links of a connection share.
+ *
+ * @param isQpidJms that client acknowledges in batches, and settles every message that its application has seen before it detaches
+ * @param blocked links that wait for their session's window, or for settlements
+ */
+@NullMarked
+record LinkContext(
+        EdgeConnection connection,
+        EdgeSession session,
+        Transactions transactions,
+        boolean isQpidJms,
+        Set<ConsumerLink> blocked,
+        UnsettledLimit unsettled) {}

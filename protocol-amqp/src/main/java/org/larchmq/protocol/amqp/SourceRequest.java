@@ -1,0 +1,119 @@
+package org.larchmq.protocol.amqp;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.qpid.protonj2.types.DescribedType;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.UnknownDescribedType;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
+import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.message.Trail;
+import org.larchmq.message.Utf8;
+import org.larchmq.message.Wildcards;
+import org.larchmq.protocol.amqp.message.Addresses;
+import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.message.MessageReader;
+import org.larchmq.wire.Protocol;
+
+/**
+ * What a receiver asks for with its source and link name.
+ *
+ * @param echo the source to answer with; it has only the filters that are applied
+ */
+@NullMarked
+record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms, boolean isBrowser, Source echo) {
+    private static final Symbol COPY = Symbol.valueOf("copy");
+    private static final Symbol SELECTOR = Symbol.valueOf("apache.org:selector-filter:string");
+    private static final Symbol NO_LOCAL = Symbol.valueOf("apache.org:no-local-filter:list");
+    private static final UnsignedLong SELECTOR_CODE = UnsignedLong.valueOf(0x468C_0000_0004L);
+    private static final UnsignedLong NO_LOCAL_CODE = UnsignedLong.valueOf(0x468C_0000_0003L);
+
+    static SourceRequest of(String linkName, Source remote) {
+        Symbol[] capabilities = remote.getCapabilities();
+        Address address = Addresses.parse(
+                requireNonNullElse(remote.getAddress(), ""), Capabilities.has(capabilities, Capabilities.TOPIC));
+        boolean isTopic = address.kind().isTopic();
+        String selector = "";
+        boolean noLocal = false;
+        Map<Symbol, Object> applied = new LinkedHashMap<>();
+        for (var filter :
+                requireNonNullElse(remote.getFilter(), Map.<Symbol, Object>of()).entrySet()) {
+            if (!(filter.getValue() instanceof DescribedType described)) continue;
+            Object type = described.getDescriptor();
+            if (SELECTOR.equals(type) || SELECTOR_CODE.equals(type)) selector = selectorOf(described, selector);
+            else if (isTopic && (NO_LOCAL.equals(type) || NO_LOCAL_CODE.equals(type))) noLocal = true;
+            else continue;
+            applied.put(filter.getKey(), described);
+        }
+        boolean durable = isTopic && remote.getDurable() != null && remote.getDurable() != TerminusDurability.NONE;
+        boolean shared = isTopic && Capabilities.has(capabilities, Capabilities.SHARED);
+        String name = durable || shared ? subscriptionName(linkName) : "";
+        var terms = new ConsumerRequest.Terms(
+                name, durable, shared, noLocal, shared && Capabilities.has(capabilities, Capabilities.GLOBAL));
+        return new SourceRequest(
+                new ConsumerRequest.Source(address.kind(), address.name(), selector, true),
+                terms,
+                !isTopic && COPY.equals(remote.getDistributionMode()),
+                remote.setFilter(applied.isEmpty() ? null : applied));
+    }
+
+    private static String selectorOf(DescribedType filter, String earlier) {
+        if (earlier.isEmpty()
+                && filter.getDescribed() instanceof String text
+                && Utf8.encode(text).length <= Protocol.MAX_SELECTOR_BYTES) return text;
+        throw new ProtocolException(
+                ErrorCode.INVALID_SELECTOR,
+                "a source takes one selector, a string of at most " + Protocol.MAX_SELECTOR_BYTES + " bytes");
+    }
+
+    /** Describes an existing subscription to a receiver that has attached without a source. */
+    static SourceRequest of(Answer.SubscriptionFound found) {
+        Map<Symbol, Object> filters = new LinkedHashMap<>();
+        if (!found.source().selector().isEmpty())
+            filters.put(
+                    Symbol.valueOf("jms-selector"),
+                    new UnknownDescribedType(SELECTOR_CODE, found.source().selector()));
+        if (found.terms().noLocal())
+            filters.put(Symbol.valueOf("no-local"), new UnknownDescribedType(NO_LOCAL_CODE, List.of()));
+        List<Symbol> capabilities = new ArrayList<>(List.of(Capabilities.TOPIC));
+        if (found.terms().shared()) capabilities.add(Capabilities.SHARED);
+        if (found.terms().global()) capabilities.add(Capabilities.GLOBAL);
+        Source echo = new Source()
+                .setAddress(Addresses.format(Address.topic(found.source().name())))
+                .setDurable(TerminusDurability.UNSETTLED_STATE)
+                .setExpiryPolicy(TerminusExpiryPolicy.NEVER)
+                .setDistributionMode(COPY)
+                .setFilter(filters.isEmpty() ? null : filters)
+                .setCapabilities(capabilities.toArray(Symbol[]::new));
+        return new SourceRequest(found.source(), found.terms(), false, echo);
+    }
+
+    /** The links of one subscription differ after a bar. */
+    static String subscriptionName(String linkName) {
+        int bar = linkName.indexOf('|');
+        return bar < 0 ? linkName : linkName.substring(0, bar);
+    }
+
+    boolean needsClientId() {
+        return !terms.name().isEmpty() && !terms.global();
+    }
+
+    /** The destination that a message was consumed from; for a wildcard subscription, the matching topic. */
+    Address destinationOf(MessageReader message) {
+        Trail trail = message.trail();
+        if (trail != null && source.kind().isTopic() && Wildcards.isPattern(source.name()))
+            return new Address(trail.originKind(), trail.originName());
+        return new Address(source.kind(), source.name());
+    }
+}

@@ -1,0 +1,150 @@
+package org.larchmq.protocol.amqp.message;
+
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.OptionalHeaders;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.amqp.message.OriginalSections.BodyForm;
+import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.message.MessageBuilder;
+
+/** Maps the sections before the body to JMS headers and properties, and keeps their encoding for AMQP receivers. */
+@NullMarked
+final class InboundHeaders {
+    private static final ByteBuffer ABSENT = ByteBuffer.allocate(0);
+
+    private final MessageBuilder builder = new MessageBuilder().persistent(false);
+    private final long nowMillis;
+    private ByteBuffer annotations = ABSENT;
+    private ByteBuffer properties = ABSENT;
+    private ByteBuffer applicationProperties = ABSENT;
+    private int priority = MessageBuilder.DEFAULT_PRIORITY;
+    private int declaredBodyType = -1;
+    private boolean isToTopic;
+    private boolean isReplyToTopic;
+    private @Nullable String to;
+
+    InboundHeaders(long nowMillis) {
+        this.nowMillis = nowMillis;
+        builder.timestamp(nowMillis);
+    }
+
+    void read(ByteBuffer section) {
+        AmqpReader in = new AmqpReader(section);
+        switch (in.section()) {
+            case HEADER -> readHeader(in.list());
+            case MESSAGE_ANNOTATIONS -> {
+                annotations = section;
+                readAnnotations(in.map());
+            }
+            case PROPERTIES -> {
+                properties = section;
+                readProperties(in.list());
+            }
+            case APPLICATION_PROPERTIES -> {
+                applicationProperties = section;
+                readApplicationProperties(in.map());
+            }
+            default -> in.map(); // delivery annotations are for one hop
+        }
+    }
+
+    private void readHeader(AmqpReader fields) {
+        builder.persistent(Boolean.TRUE.equals(fields.field(Boolean.class, "durable")));
+        priority = (int) fields.number("priority", priority);
+        builder.priority(priority);
+        long ttl = fields.number("ttl", 0);
+        if (ttl > 0) builder.expiration(after(ttl));
+    }
+
+    private long after(long millis) {
+        return nowMillis + Math.min(millis, Long.MAX_VALUE - nowMillis);
+    }
+
+    private void readAnnotations(AmqpReader entries) {
+        for (int i = 0; i < entries.count(); i += 2) {
+            String key = String.valueOf(entries.scalar());
+            switch (key) {
+                case JmsMapping.MESSAGE_TYPE -> {
+                    long type = entries.number(key, -1);
+                    if (type >= 0 && type < JmsMapping.BODY_TYPES.size())
+                        declaredBodyType = JmsMapping.BODY_TYPES.get((int) type);
+                }
+                case JmsMapping.DESTINATION_KIND ->
+                    isToTopic = entries.number(key, 0) == DestinationKind.TOPIC.number();
+                case JmsMapping.REPLY_TO_KIND ->
+                    isReplyToTopic = entries.number(key, 0) == DestinationKind.TOPIC.number();
+                case JmsMapping.DELIVERY_TIME -> deliverAt(entries.number(key, 0));
+                case JmsMapping.DELIVERY_DELAY -> deliverAt(after(entries.number(key, 0)));
+                default -> entries.raw();
+            }
+        }
+    }
+
+    private void deliverAt(long millis) {
+        if (millis > nowMillis) builder.deliveryTime(millis);
+    }
+
+    private void readProperties(AmqpReader fields) {
+        builder.foreignId(MessageIds.read(fields, true));
+        fields.field(Object.class, "user-id");
+        to = fields.field(String.class, "to");
+        builder.type(fields.field(String.class, "subject"));
+        String replyTo = fields.field(String.class, "reply-to");
+        if (replyTo != null && !replyTo.isEmpty()) builder.replyTo(Addresses.parse(replyTo, isReplyToTopic));
+        builder.correlationId(MessageIds.read(fields, false));
+        String contentType = fields.field(String.class, "content-type");
+        if (JmsMapping.JAVA_OBJECT.equals(contentType)) declaredBodyType = MessageLayout.BODY_OBJECT;
+        else copy(JmsMapping.CONTENT_TYPE, contentType);
+        copy(JmsMapping.CONTENT_ENCODING, fields.field(String.class, "content-encoding"));
+        long expiry = fields.number("absolute-expiry-time", 0);
+        if (expiry > 0) builder.expiration(expiry);
+        builder.timestamp(fields.number("creation-time", nowMillis));
+        copy(GroupId.PROPERTY, fields.field(String.class, "group-id"));
+        int groupSequence = (int) fields.number("group-sequence", 0);
+        if (groupSequence != 0) builder.property(JmsMapping.GROUP_SEQUENCE, groupSequence);
+        copy(JmsMapping.REPLY_TO_GROUP_ID, fields.field(String.class, "reply-to-group-id"));
+    }
+
+    private void copy(String property, @Nullable String value) {
+        if (value != null && !value.isEmpty()) builder.property(property, value);
+    }
+
+    private void readApplicationProperties(AmqpReader entries) {
+        for (int i = 0; i < entries.count(); i += 2) {
+            if (!(entries.scalar() instanceof String name))
+                throw ProtocolException.malformed("the name of an application property must be a string");
+            Object value = entries.scalar();
+            if (value instanceof byte[] bytes)
+                builder.property(name, HexFormat.of().formatHex(bytes));
+            else if (value instanceof Character) builder.property(name, value.toString());
+            else if (value != AmqpReader.UNSUPPORTED) builder.property(name, value);
+        }
+    }
+
+    /** The JMS body type that the sender has named; -1 for none. */
+    int declaredBodyType() {
+        return declaredBodyType;
+    }
+
+    @Nullable
+    Address to() {
+        return to == null ? null : Addresses.parse(to, isToTopic);
+    }
+
+    MessageBuilder builder() {
+        return builder;
+    }
+
+    void attachOriginal(BodyForm form, ByteBuffer dataSizes, ByteBuffer tail) {
+        builder.opaque(
+                OptionalHeaders.AMQP,
+                new OriginalSections(form, priority, annotations, properties, applicationProperties, dataSizes, tail)
+                        .encode());
+    }
+}

@@ -1,0 +1,137 @@
+package org.larchmq.protocol.amqp.message;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.qpid.protonj2.codec.EncodingCodes;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.DeliveryProperties;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.Trail;
+import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.message.MessageReader;
+
+/** Writes the sections before the body. */
+@NullMarked
+final class OutboundHeaders {
+    private static final int HEADER_FIELDS = 5;
+    private static final int PROPERTIES_FIELDS = 13;
+    private static final int EXPIRY_FIELD = 8;
+    private static final long MAX_TTL_MILLIS = 0xFFFF_FFFFL;
+
+    private final AmqpWriter out;
+    private final MessageReader message;
+
+    OutboundHeaders(AmqpWriter out, MessageReader message) {
+        this.out = out;
+        this.message = message;
+    }
+
+    void writeHeader(int priority, int deliveryCount, long nowMillis) {
+        int mark = out.section(SectionType.HEADER).begin(EncodingCodes.LIST32);
+        out.value(message.stored().isPersistent()).ubyte(priority);
+        long ttl = Math.max(1, message.expirationMillis() - nowMillis);
+        if (message.expirationMillis() == 0 || ttl > MAX_TTL_MILLIS) out.value(null);
+        else out.uint((int) ttl);
+        out.value(null).uint(deliveryCount - 1);
+        out.end(mark, HEADER_FIELDS);
+    }
+
+    /** Writes what an AMQP sender has sent. Only a dead-lettered or moved message differs. */
+    void writeOriginal(OriginalSections original) {
+        out.raw(original.annotations());
+        Trail trail = message.trail();
+        if (trail == null) {
+            out.raw(original.properties()).raw(original.applicationProperties());
+            return;
+        }
+        if (trail.outlivesExpiration() && original.properties().hasRemaining())
+            writeWithoutExpiry(original.properties());
+        else out.raw(original.properties());
+        writeApplicationProperties(original.applicationProperties(), DeliveryProperties.of(trail, null));
+    }
+
+    /** Clients discard expired messages, and a dead letter must reach them. */
+    private void writeWithoutExpiry(ByteBuffer properties) {
+        AmqpReader in = new AmqpReader(properties);
+        int mark = out.section(in.section()).begin(EncodingCodes.LIST32);
+        AmqpReader fields = in.list();
+        int count = 0;
+        for (; fields.remaining() > 0; count++) {
+            ByteBuffer field = fields.raw();
+            if (count == EXPIRY_FIELD) out.value(null);
+            else out.raw(field);
+        }
+        out.end(mark, count);
+    }
+
+    private void writeApplicationProperties(ByteBuffer original, Map<String, ?> added) {
+        int mark = out.section(SectionType.APPLICATION_PROPERTIES).begin(EncodingCodes.MAP32);
+        int count = added.size();
+        if (original.hasRemaining()) {
+            AmqpReader in = new AmqpReader(original);
+            in.section();
+            AmqpReader entries = in.map();
+            for (int i = 0; i < entries.count(); i += 2) {
+                String name = String.valueOf(entries.scalar());
+                ByteBuffer value = entries.raw();
+                if (added.containsKey(name)) continue;
+                out.value(name).raw(value);
+                count++;
+            }
+        }
+        added.forEach((name, value) -> out.value(name).value(value));
+        out.end(mark, 2 * count);
+    }
+
+    /** Writes the headers of a message that came over another protocol. */
+    void writeConverted(Address to) {
+        Map<String, @Nullable Object> properties = message.properties();
+        properties.remove("JMSXDeliveryCount");
+        Address replyTo = message.replyTo();
+        writeAnnotations(to, replyTo);
+        int mark = out.section(SectionType.PROPERTIES).begin(EncodingCodes.LIST32);
+        MessageIds.write(out, message.messageId());
+        out.value(null).value(Addresses.format(to)).value(message.type());
+        out.value(replyTo == null ? null : Addresses.format(replyTo));
+        MessageIds.write(out, message.correlationId());
+        writeSymbol(
+                message.bodyType() == MessageLayout.BODY_OBJECT
+                        ? JmsMapping.JAVA_OBJECT
+                        : take(properties, JmsMapping.CONTENT_TYPE, String.class));
+        writeSymbol(take(properties, JmsMapping.CONTENT_ENCODING, String.class));
+        out.timestamp(message.expirationMillis()).timestamp(message.timestampMillis());
+        out.value(take(properties, GroupId.PROPERTY, String.class));
+        Integer groupSequence = take(properties, JmsMapping.GROUP_SEQUENCE, Integer.class);
+        if (groupSequence == null) out.value(null);
+        else out.uint(groupSequence);
+        out.value(take(properties, JmsMapping.REPLY_TO_GROUP_ID, String.class));
+        out.end(mark, PROPERTIES_FIELDS);
+        if (!properties.isEmpty()) writeApplicationProperties(ByteBuffer.allocate(0), properties);
+    }
+
+    private void writeAnnotations(Address to, @Nullable Address replyTo) {
+        Map<String, Object> annotations = new LinkedHashMap<>();
+        annotations.put(JmsMapping.MESSAGE_TYPE, (byte) JmsMapping.BODY_TYPES.indexOf(message.bodyType()));
+        annotations.put(JmsMapping.DESTINATION_KIND, to.kind().number());
+        if (replyTo != null)
+            annotations.put(JmsMapping.REPLY_TO_KIND, replyTo.kind().number());
+        long deliveryTime = message.stored().deliveryTimeMillis();
+        if (deliveryTime > 0) annotations.put(JmsMapping.DELIVERY_TIME, deliveryTime);
+        int mark = out.section(SectionType.MESSAGE_ANNOTATIONS).begin(EncodingCodes.MAP32);
+        annotations.forEach((name, value) -> out.symbol(name).value(value));
+        out.end(mark, 2 * annotations.size());
+    }
+
+    private void writeSymbol(@Nullable String name) {
+        if (name == null) out.value(null);
+        else out.symbol(name);
+    }
+
+    /** A property of another type remains an application property. */
+    private static <T> @Nullable T take(Map<String, @Nullable Object> properties, String name, Class<T> type) {
+        return type.isInstance(properties.get(name)) ? type.cast(properties.remove(name)) : null;
+    }
+}

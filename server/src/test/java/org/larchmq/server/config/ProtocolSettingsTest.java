@@ -1,0 +1,44 @@
+package org.larchmq.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtocolSettingsTest {
+    private static Stream<String> ports(String... settings) {
+        return Configuration.load(
+                        Optional.empty(),
+                        Map.of(),
+                        Stream.of(settings).map(Configuration.Given::parse).toList())
+                .protocolPorts()
+                .stream()
+                .map(port -> port.setting() + "=" + port.port());
+    }
+
+    @Test
+    void portsAreClosedUnlessNamedOrSet() {
+        assertThat(ports()).isEmpty();
+        assertThat(ports("network.protocols=AMQP")).containsExactly("amqp.port=5672");
+        assertThat(ports("network.protocols=amqp", "tls.certificate=c.pem", "amqp.port=7"))
+                .containsExactly("amqp.port=7", "amqp.tlsPort=5671");
+        assertThat(ports("tls.certificate=c.pem", "amqp.tlsPort=0")).containsExactly("amqp.tlsPort=0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "network.protocols=smtp, unknown protocol",
+        "amqp.tlsPort=5671, needs tls.certificate",
+        "amqp.port=70000, 0 to 65535"
+    })
+    void mistakesAreExplained(String setting, String reason) {
+        assertThatThrownBy(() -> ports(setting))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("--set", reason);
+    }
+}
