@@ -279,8 +279,7 @@ public final class EdgeConnection implements SessionHost {
         if (route == null) route = ClientRoute.of(protocol.name(), channel);
         state = State.WAITING;
         input.pause();
-        var unused =
-                schedule(() -> endpoint.reception().receive(new Routing()), cost.loginDelayMillis(System.nanoTime()));
+        schedule(() -> endpoint.reception().receive(new Routing()), cost.loginDelayMillis(System.nanoTime()));
     }
 
     /** Serves or relays the connection, once the leader is known. */
