@@ -44,7 +44,12 @@ final class ClientFactories {
         if (details.getSslBundle() != null) {
             factory.enableTls(new BundleSocketFactory(() -> Objects.requireNonNull(details.getSslBundle())));
         }
-        if (failover) factory.enableFailover();
+        if (failover) {
+            factory.enableFailover();
+            // A URL that only retries at startup implies maxReconnectAttempts=0, which would cancel failover.
+            if (!details.getBrokerUrl().matches("(?i).*[?&;.](max)?reconnectAttempts=.*"))
+                factory.setMaxReconnectAttempts(new LarchConnectionFactory().getMaxReconnectAttempts());
+        }
         // getUri() lists only the options that were set, under their canonical names
         if (!factory.getUri().contains("startupMaxReconnectAttempts="))
             factory.setStartupMaxReconnectAttempts(STARTUP_ATTEMPTS);

@@ -65,8 +65,12 @@ class ConnectionTest {
             assertThat(client(context).getUri()).startsWith("failover:(tcp://broker:1)");
             assertThat(client(context).getPrefetch()).isEqualTo(7);
             assertThat(client(context).getStartupMaxReconnectAttempts()).isEqualTo(-1);
+            assertThat(client(context).getMaxReconnectAttempts()).isEqualTo(-1);
         });
         remote.withPropertyValues("larchmq.failover=false")
+                .run(context ->
+                        assertThat(client(context).getMaxReconnectAttempts()).isZero());
+        runner.withPropertyValues("larchmq.broker-url=tcp://broker:1", "larchmq.failover=false")
                 .run(context -> assertThat(client(context).isFailover()).isFalse());
     }
 
