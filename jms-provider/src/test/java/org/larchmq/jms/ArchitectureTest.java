@@ -134,7 +134,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackage(INTERNAL + "net")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("java.net..")
+                .haveNameMatching("java[.]net[.](?!URL(En|De)coder$).*") // these two only convert text
                 .check(CLASSES);
     }
 

@@ -459,7 +459,7 @@ class ConsoleIT {
                 .inspect("cluster");
         browser.go("settings?search=store").click("The leader").sees("Each broker has settings", "store.flush");
         brokers.get(1).process.kill();
-        browser.go("overview").sees("2 of 3 brokers", "away").inspect("cluster-broker-away");
+        browser.go("overview").sees("2 of 3 brokers", "unreachable").inspect("cluster-broker-away");
     }
 
     @Test
