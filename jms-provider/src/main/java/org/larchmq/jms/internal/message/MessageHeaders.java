@@ -133,6 +133,11 @@ abstract class MessageHeaders implements Message {
             replyTo = LarchDestination.of(DestinationKind.of(in.getUnsignedByte()), in.getShortString());
         }
         if ((presence & MessageLayout.HAS_TYPE) != 0) type = in.getString();
+        if ((presence & MessageLayout.HAS_OPAQUE) != 0) {
+            in.skip(1);
+            in.skip(in.getSize());
+        }
+        if ((presence & MessageLayout.HAS_FOREIGN_ID) != 0) in.skip(in.getSize());
     }
 
     @Override
