@@ -22,7 +22,8 @@ public enum Mechanism {
                     .orElseThrow(() -> new IllegalArgumentException(
                             "must be SCRAM-SHA-256, PLAIN, or both separated by a comma")));
         }
-        if (found.isEmpty()) throw new IllegalArgumentException("must not be empty");
+        if (found.isEmpty())
+            throw new IllegalArgumentException("must be SCRAM-SHA-256, PLAIN, or both separated by a comma");
         return found;
     }
 

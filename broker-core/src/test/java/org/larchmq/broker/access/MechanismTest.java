@@ -19,8 +19,14 @@ class MechanismTest {
         assertThat(Mechanism.parseList("SCRAM-SHA-256")).containsExactly(Mechanism.SCRAM_SHA_256);
     }
 
+    @Test
+    void aTrailingCommaAndUnderscoresAreAccepted() {
+        assertThat(Mechanism.parseList("PLAIN,")).containsExactly(Mechanism.PLAIN);
+        assertThat(Mechanism.parseList("SCRAM_SHA_256")).containsExactly(Mechanism.SCRAM_SHA_256);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", ",", "PLAIN,", "SCRAM_SHA_256", "PLAIN,SCRAM-SHA-1", "PLAIN SCRAM-SHA-256"})
+    @ValueSource(strings = {"", ",", "PLAIN,SCRAM-SHA-1", "PLAIN SCRAM-SHA-256"})
     void aMistypedListIsRefusedWhole(String names) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Mechanism.parseList(names))

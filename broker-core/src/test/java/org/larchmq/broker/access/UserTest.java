@@ -46,10 +46,15 @@ class UserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "-1", "1.5", "9999999999999999999", "17179869184GiB", "10MB"})
+    @ValueSource(strings = {"", "-1", "1.5", "9999999999999999999", "17179869184GiB", "10XB"})
     void aMistypedLimitIsNeverTakenForNoLimit(String text) {
         for (UserLimit limit : UserLimit.values()) {
             assertThatThrownBy(() -> limit.read(text)).hasMessageContaining(limit + " cannot be");
         }
+    }
+
+    @Test
+    void aRateMayBeWrittenInMegabytes() {
+        assertThat(UserLimit.BYTES_PER_SECOND.read("10MB")).isEqualTo(10L << 20);
     }
 }

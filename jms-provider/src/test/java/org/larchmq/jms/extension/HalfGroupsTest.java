@@ -38,7 +38,7 @@ class HalfGroupsTest {
             for (int attempt = 1; attempt <= 2; attempt++) {
                 assertThatThrownBy(() -> extensions.transactional("one more", COMMITS))
                         .isInstanceOf(ResourceAllocationRuntimeException.class)
-                        .hasMessageContaining("groups of half messages");
+                        .hasMessageContaining("producer groups");
             }
         }
     }

@@ -21,7 +21,7 @@ class StrangersTest {
         "'AMQP....', an AMQP connection",
         "'STOMP', a STOMP connection",
         "'SSH-2.0', an SSH connection",
-        "'\u0016\u0003\u0001\u0002', speaks no TLS"
+        "'\u0016\u0003\u0001\u0002', does not use TLS"
     })
     void theProtocolOfAStrangerIsNamed(String sent, String name) {
         assertThat(Strangers.badLength(firstFour(sent), 1000, true)).hasMessageContaining(name);

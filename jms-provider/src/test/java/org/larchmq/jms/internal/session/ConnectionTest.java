@@ -193,7 +193,7 @@ class ConnectionTest {
         BlockingQueue<JMSException> told = new LinkedBlockingQueue<>();
         connection.setExceptionListener(told::add);
         session.createConsumer(session.createQueue("orders"));
-        assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("silent for 3000 ms");
+        assertThat(told.poll(30, TimeUnit.SECONDS)).hasMessageContaining("has not responded for 750 ms");
     }
 
     @Test
