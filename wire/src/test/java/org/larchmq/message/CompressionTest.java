@@ -37,9 +37,10 @@ class CompressionTest {
         }
         assertEquals("none", Compression.text(Compression.NONE));
         assertEquals(Compression.ALL, Compression.set("zstd, lz4"));
+        assertEquals(Compression.set("lz4"), Compression.set("LZ4"));
         assertTrue(Compression.LZ4.isIn(Compression.ALL));
         assertFalse(Compression.LZ4.isIn(Compression.set("zstd")));
-        for (String wrong : new String[] {"", "gzip", "none,lz4", ",", "LZ4"}) {
+        for (String wrong : new String[] {"", "gzip", "none,lz4", ","}) {
             assertThrows(IllegalArgumentException.class, () -> Compression.set(wrong), wrong);
         }
     }

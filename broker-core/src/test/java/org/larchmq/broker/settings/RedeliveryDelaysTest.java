@@ -17,7 +17,7 @@ class RedeliveryDelaysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ",", "1s,", "soon", "-1s", "31d", "1s 2s"})
+    @ValueSource(strings = {"", ",", "soon", "-1s", "31d", "1s 2s"})
     void whatIsNoListOfDelaysIsRefused(String text) {
         assertThatThrownBy(() -> RedeliveryDelays.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -29,5 +29,10 @@ class RedeliveryDelaysTest {
         assertThatThrownBy(() -> RedeliveryDelays.parse(most + ",1s"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to " + RedeliveryDelays.MOST);
+    }
+
+    @Test
+    void aTrailingCommaIsAccepted() {
+        assertThat(RedeliveryDelays.parse("1s,")).usingRecursiveComparison().isEqualTo(RedeliveryDelays.parse("1s"));
     }
 }

@@ -54,13 +54,13 @@ class BranchSharesTest {
 
     private void assertOneMoreIsTaken(SimulatedClient client) {
         assertThat(start(client).code()).isEqualTo(ErrorCode.OK);
-        assertRefused(client, "this connection has 1000 branches");
+        assertRefused(client, "this connection has 1000 XA branches");
     }
 
     @Test
     void aConnectionHasATenthOfThemWhetherTheyArePreparedOrNot() {
-        assertRefused(withFullShare("", false), "this connection has 1000 branches");
-        assertRefused(withFullShare("", true), "this connection has 1000 branches");
+        assertRefused(withFullShare("", false), "this connection has 1000 XA branches");
+        assertRefused(withFullShare("", true), "this connection has 1000 XA branches");
         assertThat(start(broker.connect()).code()).isEqualTo(ErrorCode.OK);
     }
 
@@ -81,10 +81,10 @@ class BranchSharesTest {
     @Test
     void aUserHasHalfOfThemAlsoAfterARestart() {
         for (int i = 0; i < 5; i++) withFullShare("alice", true).disconnect();
-        assertRefused(broker.connectAs("alice"), "this user has 5000 branches");
+        assertRefused(broker.connectAs("alice"), "this user has 5000 XA branches");
         broker = SimulatedBroker.on(disk.afterPowerLoss(), clock);
         SimulatedClient alice = broker.connectAs("alice");
-        assertRefused(alice, "this user has 5000 branches");
+        assertRefused(alice, "this user has 5000 XA branches");
         assertThat(start(broker.connectAs("bob")).code()).isEqualTo(ErrorCode.OK);
         broker.answer(then -> alice.commitBranch(id(1), false, then));
         assertThat(start(alice).code()).isEqualTo(ErrorCode.OK);
@@ -95,7 +95,7 @@ class BranchSharesTest {
         SimulatedClient first = withFullShare("user0", false);
         for (int i = 1; i < 10; i++) withFullShare("user" + i, false);
         SimulatedClient late = broker.connectAs("late");
-        assertRefused(late, "there are 10000 branches");
+        assertRefused(late, "there are 10000 XA branches");
         first.disconnect();
         assertThat(start(late).code()).isEqualTo(ErrorCode.OK);
     }
