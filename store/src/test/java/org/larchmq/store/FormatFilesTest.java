@@ -61,11 +61,12 @@ class FormatFilesTest {
     }
 
     /** What was kept is also read: a writer and a reader that change together would not be noticed above. */
-    @Test
-    void theKeptFilesAreReadAsTheyWereMeant() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"format-6", "format"})
+    void theKeptFilesAreReadAsTheyWereMeant(String stamp) throws IOException {
         Map<String, String> files = new LinkedHashMap<>();
-        files.put("format", "format");
-        files.put("stopped", "stopped");
+        files.put("format", stamp);
+        files.put("stopped", stamp);
         files.put("id", "id");
         files.put("catalog/00000000000000000001.catalog", "00000000000000000001.catalog");
         files.put("catalog/anchor", "anchor");
