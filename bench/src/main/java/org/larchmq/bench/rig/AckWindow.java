@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ack-window",
         description =
-                "kill -9 of the broker beside AUTO_ACKNOWLEDGE consumers with and without autoAckWindow=1: how many"
-                        + " messages each is handed again after a kill (specification 6.2.10). Fails if the exact one gets more than"
-                        + " one.")
+                "Count redeliveries to AUTO_ACKNOWLEDGE consumers after kill -9. With autoAckWindow=1, more than one fails.")
 final class AckWindow extends Rig {
     private static final int COMMITTED_AT_ONCE = 100;
     private static final int MOST_WAITING = 20_000;

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "bit-flips",
-        description = "One flipped bit in every kind of file, again and again; found, reported, contained.")
+        description = "Flip bits in every kind of file; each must be detected, reported and contained.")
 final class BitFlips extends Rig {
     private static final List<String> QUEUES = List.of("queue:half", "queue:full", "queue:tx", MixedLoad.DLQ);
     /** A damaged acknowledgement brings messages back: of one entry, so of one acknowledgement of the rig's. */

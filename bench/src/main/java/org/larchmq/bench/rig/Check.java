@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "check", mixinStandardHelpOptions = true, description = "Judges history files again.")
+@Command(name = "check", mixinStandardHelpOptions = true, description = "Verify recorded history files.")
 final class Check implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 /** Checks what docs/concepts/replication.md promises when all brokers lose power with {@code store.flush=async}. */
 @Command(
         name = "cluster-async-loss",
-        description = "Three brokers with store.flush=async lose power at once: each reports it, two of them serve"
-                + " nobody, and all three lack only the messages that were confirmed last.")
+        description =
+                "Cut the power of three brokers with store.flush=async; only the last confirmed messages may be lost.")
 final class ClusterAsyncLoss extends Rig {
     private static final int FLUSH_INTERVAL_MILLIS = 500;
     private static final String MAY_HAVE_LOST = "LMQ521";
@@ -62,7 +62,7 @@ final class ClusterAsyncLoss extends Rig {
         }
         long longest = Collections.max(lostMillis);
         String text = "the longest loss was that of the last %d ms; at most store.flushInterval, %d ms";
-        goals.judge(this, Goal.of(longest <= FLUSH_INTERVAL_MILLIS, text, longest, FLUSH_INTERVAL_MILLIS));
+        goals.enforce(this, Goal.of(longest <= FLUSH_INTERVAL_MILLIS, text, longest, FLUSH_INTERVAL_MILLIS));
         cluster.compareAndStop();
     }
 

@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         description =
-                "Faults of the processes, network, disks and clocks of a cluster under clients that were told one of them, and what"
-                        + " operators do to it; then J1-J10, no send or commit in doubt, the same log everywhere, and pauses within their limits.")
+                "Inject process, network, disk and clock faults into a cluster under load; verify J1-J10 and identical logs.")
 final class ClusterLoop extends Rig {
 
     private static final int NON_PERSISTENT = 100;

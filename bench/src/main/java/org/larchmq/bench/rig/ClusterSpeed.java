@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "cluster-speed",
-        description =
-                "A broker alone and a cluster of three in turn: persistent sends of 1 KiB per second, and processor"
-                        + " time per message; then what a follower and an idle cluster cost.")
+        description = "Compare throughput and CPU time of a standalone broker and a cluster of three.")
 final class ClusterSpeed extends Rig {
     private static final int BROKERS = 3;
     private static final int LEAST_ASYNC_PER_SECOND = 80_000;

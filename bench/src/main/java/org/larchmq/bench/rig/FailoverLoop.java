@@ -11,9 +11,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "failover-loop",
-        description =
-                "kill -9 of the broker under clients with a failover URL, which never connect by hand; then J1-J8,"
-                        + " J10, and no send of theirs may be in doubt.")
+        description = "Kill the broker under failover clients; verify J1-J8 and J10, and that no send is in doubt.")
 final class FailoverLoop extends Rig {
     /** Nothing of a dead broker's is delivered after nothing was for this long. */
     private static final Duration IN_HAND = Duration.ofMillis(200);

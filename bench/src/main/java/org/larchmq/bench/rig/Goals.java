@@ -5,9 +5,12 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 
-/** Judges times and rates, which mean something only on an idle machine. A rig includes it as a mixin, with its option. */
+/** Compares figures with targets. Times and rates depend on the machine, so only a bound on memory, disk or loss fails a rig. */
 final class Goals {
-    @Option(names = "--no-limits", description = "a time or rate that misses its goal is printed, and fails nothing")
+    @Option(
+            names = "--no-limits",
+            description =
+                    "also tolerate exceeded bounds on peak memory, peak disk use and the loss window of async flush")
     private boolean areOff;
 
     /** A figure beside its goal. */
@@ -17,10 +20,15 @@ final class Goals {
         }
     }
 
+    /** Prints a time or rate beside its target. */
     void judge(Rig rig, Goal goal) {
-        if (goal.isMet()) rig.say("goal met: %s", goal.text());
-        else if (areOff) rig.say("goal missed, which --no-limits permits: %s", goal.text());
-        else rig.failed("goal missed: %s", goal.text());
+        rig.say("goal %s: %s", goal.isMet() ? "met" : "missed", goal.text());
+    }
+
+    /** Like {@link #judge}, but a miss fails the rig. */
+    void enforce(Rig rig, Goal bound) {
+        if (bound.isMet() || areOff) judge(rig, bound);
+        else rig.failed("bound exceeded: %s", bound.text());
     }
 
     /** The goal for the start of a broker that was killed with millions of waiting messages. */

@@ -34,8 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "half",
         description =
-                "Half messages with local transactions that commit, roll back, throw, are slow or die, while the broker"
-                        + " is killed: what is delivered must be what the business table has (J15), row by row.")
+                "Kill the broker during transactional sends; deliveries must match the committed database rows (J15).")
 final class HalfMessages extends Rig {
     private static final String GROUP = "rig";
     private static final long EXECUTE_TIMEOUT_MILLIS = 1_000;
@@ -158,7 +157,7 @@ final class HalfMessages extends Rig {
         say(
                 "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limit is %,d MiB",
                 log.peak() >> 20, log.afterwards() >> 20, limit >> 20);
-        goals.judge(this, Goal.of(log.peak() <= limit, "the log stays within its limit beside other traffic"));
+        goals.enforce(this, Goal.of(log.peak() <= limit, "the log stays within its limit beside other traffic"));
         if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
         checkAndStop(broker);
     }

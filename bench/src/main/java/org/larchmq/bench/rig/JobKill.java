@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "job-kill",
         description =
-                "kill -9 during move, copy, redrive and purge: nothing lost, nothing twice, and each job says how far it came.")
+                "Kill the broker during move, copy, redrive and purge; verify the messages and the reported progress.")
 final class JobKill extends Rig {
     /** @param to empty for a purge */
     private record Job(String operation, String from, String to) {}

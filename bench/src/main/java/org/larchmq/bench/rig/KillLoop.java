@@ -15,9 +15,7 @@ import org.larchmq.checker.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "kill-loop",
-        description = "kill -9 of the broker under mixed load, again and again; then J1-J8, J11, J16.")
+@Command(name = "kill-loop", description = "Kill the broker repeatedly under mixed load; verify J1-J8, J11 and J16.")
 final class KillLoop extends Rig {
     private static final int REDRIVE_EVERY = 10;
 

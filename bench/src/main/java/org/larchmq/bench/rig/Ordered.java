@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ordered",
         description =
-                "Messages with a JMSXGroupID, and consumers that fail and come and go: one of them at a time has a key, and"
-                        + " gets it in order (J14). Then what keys cost, compared with the same load without them.")
+                "Verify message group order (J14) while consumers fail, join and leave; measure the cost of groups.")
 final class Ordered extends Rig {
     private static final String QUEUE = "queue:ordered";
     private static final int RECEIVE_MILLIS = 100;

@@ -31,9 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schedule",
         description =
-                "Many messages that wait for next year, some of which are cancelled; beside them, how late a steady"
-                        + " stream of others is delivered, and how fast many that are due in the same millisecond. Then messages"
-                        + " that are cancelled about when they are due, over kills of the broker.")
+                "Measure delivery lateness beside many scheduled messages; race cancellations with delivery and kills.")
 final class ScheduledMessages extends Rig {
     private static final int UNIT = 500;
     private static final long YEAR_MILLIS = 365L * 24 * 3600 * 1000;
@@ -160,7 +158,10 @@ final class ScheduledMessages extends Rig {
 
     private void judgeMemory(String when) throws IOException {
         double gibibytes = broker.peakResidentBytes() / (double) (1 << 30);
-        goal(gibibytes <= 1.2, "%s the broker had up to %.2f GiB resident (at most 1.2)", when, gibibytes);
+        goals.enforce(
+                this,
+                Goals.Goal.of(
+                        gibibytes <= 1.2, "%s the broker had up to %.2f GiB resident (at most 1.2)", when, gibibytes));
     }
 
     private void goal(boolean isMet, String format, Object... values) {

@@ -19,9 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares the rates of neighbouring turns, so that a machine whose speed drifts cancels out. */
-@Command(
-        name = "security-cost",
-        description = "An open broker, one with users and permissions, and one with TLS too, in short turns.")
+@Command(name = "security-cost", description = "Measure the cost of authorization and of TLS.")
 final class SecurityCost extends Rig {
     private static final double LEAST_WITH_PERMISSIONS = 0.99, LEAST_WITH_TLS = 0.7;
     private static final int OTHER_GRANTS = 99; // a role has at most 100

@@ -21,10 +21,7 @@ import org.larchmq.checker.Phase;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "space",
-        description =
-                "What waits in every way beside full traffic, with kills: the space follows what is unsettled; J1-J8.")
+@Command(name = "space", description = "Verify that disk use follows the backlog under full load and kills, and J1-J8.")
 final class Space extends Rig {
     private static final int SAMPLE_MILLIS = 250;
     /** Holds at least one checkpoint. */

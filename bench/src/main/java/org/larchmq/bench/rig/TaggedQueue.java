@@ -27,11 +27,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "tagged-queue",
-        description =
-                "A deep queue whose messages have tags, and a consumer per tag, by selector: each must get its own,"
-                        + " in order, and pass over the others fast. Before that one consumer alone passes over all of"
-                        + " them, in the queue and in a durable subscription of a topic. At the end, what it costs the"
-                        + " sender of a topic that a subscriber of one tag is durable.")
+        description = "Verify and measure tag selectors on a deep queue and on durable subscriptions.")
 final class TaggedQueue extends Rig {
     private static final int UNIT = 500;
     private static final int LIMIT_SECONDS = 300;
