@@ -216,7 +216,7 @@ final class BrokerChannel implements SessionOutput {
         awaitingWritable.add(task);
     }
 
-    /** Continues what waits for room, if there is some now. */
+    /** Resumes pending work if there is room now. */
     void writable() {
         if (isStalled && hasRoom()) {
             isStalled = false;

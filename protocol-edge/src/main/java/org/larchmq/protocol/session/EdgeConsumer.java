@@ -21,7 +21,7 @@ import org.larchmq.protocol.message.MessageReader;
 
 /**
  * A consumer or browser with absolute credit. The listener never gets more messages than its credit, although deliveries may be
- * in flight when that is lowered: those are requeued. A byte window bounds what waits for a listener that is not ready.
+ * in flight when that is lowered: those are requeued. A byte window bounds the backlog of a listener that is not ready.
  */
 @NullMarked
 public final class EdgeConsumer {
