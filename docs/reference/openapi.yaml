@@ -259,7 +259,7 @@ paths:
   /api/v1/history:
     get:
       operationId: history
-      summary: Show the message rates of the last hour. Sampling of a destination starts with the first request for it.
+      summary: Show the message rates of the last hour. The 50 busiest destinations are always sampled, others from the first request.
       responses:
         '200':
           description: Done.
@@ -443,6 +443,8 @@ paths:
           - consumers
           - in
           - out
+          - in-per-second
+          - out-per-second
           default: name
       - name: after
         in: query
@@ -908,6 +910,20 @@ paths:
           description: Only dead letters with exactly this cause, or with this reason and no cause.
           type: string
           maxLength: 8192
+      - name: reason
+        in: query
+        required: false
+        schema:
+          description: Only dead letters with exactly this reason.
+          type: string
+          maxLength: 8192
+      - name: exception
+        in: query
+        required: false
+        schema:
+          description: Only dead letters whose root cause has this fully qualified class, or 'none'.
+          type: string
+          maxLength: 8192
       - name: from
         in: query
         required: false
@@ -1120,7 +1136,7 @@ paths:
   /api/v1/message/dead:
     get:
       operationId: message.dead
-      summary: Count the dead letters of all queues by origin and cause.
+      summary: Count the dead letters of all queues by origin, reason and cause.
       responses:
         '200':
           description: Done.
@@ -1132,7 +1148,17 @@ paths:
           $ref: '#/components/responses/Problem'
       description: Needs the role operator.
       x-effect: reveals
-      parameters: []
+      parameters:
+      - name: by
+        in: query
+        required: false
+        schema:
+          description: Group by the whole cause, or by the class of the root cause.
+          type: string
+          enum:
+          - cause
+          - exception
+          default: cause
   /api/v1/message/find:
     get:
       operationId: message.find
@@ -1342,6 +1368,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                reason:
+                  description: Only dead letters with exactly this reason.
+                  type: string
+                  maxLength: 8192
+                exception:
+                  description: Only dead letters whose root cause has this fully qualified class, or 'none'.
+                  type: string
+                  maxLength: 8192
                 from:
                   description: Only messages that the broker stored, or that became due, at this time or later.
                   type: string
@@ -1422,6 +1456,14 @@ paths:
                   maxLength: 8192
                 cause:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
+                  type: string
+                  maxLength: 8192
+                reason:
+                  description: Only dead letters with exactly this reason.
+                  type: string
+                  maxLength: 8192
+                exception:
+                  description: Only dead letters whose root cause has this fully qualified class, or 'none'.
                   type: string
                   maxLength: 8192
                 from:
@@ -1509,6 +1551,14 @@ paths:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
                   type: string
                   maxLength: 8192
+                reason:
+                  description: Only dead letters with exactly this reason.
+                  type: string
+                  maxLength: 8192
+                exception:
+                  description: Only dead letters whose root cause has this fully qualified class, or 'none'.
+                  type: string
+                  maxLength: 8192
                 from:
                   description: Only messages that the broker stored, or that became due, at this time or later.
                   type: string
@@ -1576,6 +1626,14 @@ paths:
                   maxLength: 8192
                 cause:
                   description: Only dead letters with exactly this cause, or with this reason and no cause.
+                  type: string
+                  maxLength: 8192
+                reason:
+                  description: Only dead letters with exactly this reason.
+                  type: string
+                  maxLength: 8192
+                exception:
+                  description: Only dead letters whose root cause has this fully qualified class, or 'none'.
                   type: string
                   maxLength: 8192
                 from:
@@ -2474,10 +2532,40 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+  /api/v1/schedule/show:
+    get:
+      operationId: schedule.show
+      summary: Show a delayed message with the first 64 KiB of its body.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/MessageDetails'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the queue.
+      x-effect: reveals
+      parameters:
+      - name: queue
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: id
+        in: query
+        required: true
+        schema:
+          description: The JMSMessageID.
+          type: string
+          maxLength: 8192
   /api/v1/schedule/part:
     get:
       operationId: schedule.part
-      summary: Read a part of a large delayed message; used by export.
+      summary: Read a part of the body of a delayed message.
       responses:
         '200':
           description: Done.
@@ -3511,6 +3599,8 @@ components:
       - messages
       - reason
       - cause
+      - exception
+      - rootCause
       properties:
         queue:
           type: string
@@ -3522,6 +3612,10 @@ components:
         reason:
           type: string
         cause:
+          type: string
+        exception:
+          type: string
+        rootCause:
           type: string
     DeadLetters:
       type: object
@@ -3590,6 +3684,10 @@ components:
       - temporary
       - forDeadLetters
       - counts
+      - ready
+      - unacknowledged
+      - inPerSecond
+      - outPerSecond
       properties:
         destination:
           type: string
@@ -3614,6 +3712,16 @@ components:
           type: boolean
         counts:
           $ref: '#/components/schemas/Counts'
+        ready:
+          type: integer
+          format: int64
+        unacknowledged:
+          type: integer
+          format: int64
+        inPerSecond:
+          type: number
+        outPerSecond:
+          type: number
     DestinationDetails:
       type: object
       additionalProperties: false
@@ -4269,6 +4377,7 @@ components:
       - lagSeconds
       - consumers
       - selector
+      - unacknowledged
       properties:
         destination:
           type: string
@@ -4290,6 +4399,9 @@ components:
           type: integer
         selector:
           type: string
+        unacknowledged:
+          type: integer
+          format: int64
     Timeline:
       type: object
       additionalProperties: false
@@ -4333,6 +4445,7 @@ components:
       - attempts
       - consumer
       - redriven
+      - rootCause
       properties:
         origin:
           type: string
@@ -4351,6 +4464,8 @@ components:
           type: string
         redriven:
           type: integer
+        rootCause:
+          type: string
     Transaction:
       type: object
       additionalProperties: false

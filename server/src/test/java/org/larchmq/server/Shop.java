@@ -5,7 +5,9 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.XAJMSContext;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -45,10 +47,17 @@ public final class Shop implements AutoCloseable {
 
     /** Sends orders, and gives them up. */
     public void giveUp(String queue, int messages, String reason) throws Exception {
+        fail(queue, messages, reason, n -> null);
+    }
+
+    /** Sends orders and dead-letters them, each with its own cause unless that is null. */
+    public void fail(String queue, int messages, String reason, IntFunction<Throwable> causes) throws Exception {
         send(queue, messages);
         try (JMSConsumer consumer = context.createConsumer(context.createQueue(queue))) {
-            for (int n = 0; n < messages; n++)
-                LarchMessages.onReturn(consumer.receive(60_000)).deadLetter(reason);
+            for (int n = 0; n < messages; n++) {
+                var onReturn = LarchMessages.onReturn(consumer.receive(60_000)).deadLetter(reason);
+                Optional.ofNullable(causes.apply(n)).ifPresent(onReturn::cause);
+            }
             context.rollback();
         }
         // one more message there and back, after which the dead letters are committed and visible

@@ -65,13 +65,19 @@ public final class DelayedListing {
         return new Page<>(found, next, Optional.empty());
     }
 
-    /** Copies a part of a large body. Returns empty if the destination has no such delayed message or part. */
+    /** Copies a part of a body; only a large one has several. Returns empty if the destination has no such delayed message or part. */
     public Optional<byte[]> bodyPart(boolean isTopic, String name, MessageId id, int part) {
         int destinationId = Listings.find(shard.state(), isTopic, name).id();
         DelayedPlace place = shard.state().schedule().find(id.producerId(), id.sequence());
         if (place == null || place.destinationId() != destinationId) return Optional.empty();
         MessageRef message = read(place);
-        if (!message.isLarge() || part >= LargeBody.parts(message.buffer(), message.at())) return Optional.empty();
+        if (!message.isLarge()) {
+            if (part > 0) return Optional.empty();
+            byte[] whole = new byte[MessagePreview.bodyBytes(message)];
+            message.buffer().get(message.at() + message.size() - whole.length, whole);
+            return Optional.of(whole);
+        }
+        if (part >= LargeBody.parts(message.buffer(), message.at())) return Optional.empty();
         ByteBuffer body = shard.log()
                 .read(
                         LargeBody.physicalOffset(message.buffer(), message.at(), part),

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.UnacknowledgedCounts;
 import org.larchmq.broker.door.OpenSession;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
@@ -39,7 +40,9 @@ public final class Listings {
         DELAYED,
         CONSUMERS,
         IN,
-        OUT
+        OUT,
+        IN_PER_SECOND,
+        OUT_PER_SECOND
     }
 
     /** Chooses destinations. */
@@ -53,6 +56,7 @@ public final class Listings {
     private final Dispatcher dispatcher;
     private final Slices slices;
     private final Ages ages;
+    private final DestinationRates rates;
 
     public Listings(Rooms rooms, Sessions sessions, Dispatcher dispatcher, Slices slices, Ages ages) {
         this.state = rooms.shard().state();
@@ -61,6 +65,7 @@ public final class Listings {
         this.dispatcher = dispatcher;
         this.slices = slices;
         this.ages = ages;
+        this.rates = new DestinationRates(rooms.shard(), slices);
     }
 
     /** @throws ProtocolException INVALID_DESTINATION */
@@ -97,6 +102,12 @@ public final class Listings {
                         ranking.offer(figure(each, order), each.name(), each.id(), each);
                 })
                 .thenCompose(done -> describe(ranking, this::view));
+    }
+
+    /** Updates the message rates of all destinations, and returns the addresses of the busiest. */
+    public CompletableFuture<List<String>> sampleRates(int limit) {
+        return rates.sample(limit)
+                .thenApply(busiest -> busiest.page().map(Listings::address).items());
     }
 
     public DestinationView destination(boolean isTopic, String name) {
@@ -143,6 +154,8 @@ public final class Listings {
             case CONSUMERS -> consumers(destination);
             case IN -> destination.counted(Event.IN);
             case OUT -> destination.counted(Event.OUT);
+            case IN_PER_SECOND -> Math.round(10 * DestinationRates.inPerSecond(destination));
+            case OUT_PER_SECOND -> Math.round(10 * DestinationRates.outPerSecond(destination));
         };
     }
 
@@ -153,6 +166,14 @@ public final class Listings {
     }
 
     private DestinationView view(Destination destination) {
+        var unacknowledgedCounts = new UnacknowledgedCounts(state, dispatcher);
+        long ready = 0;
+        long unacknowledged = 0;
+        for (Subscription each : destination.subscriptions()) {
+            long held = unacknowledgedCounts.of(each);
+            ready = Math.max(ready, each.unsettled() - held);
+            unacknowledged = Math.max(unacknowledged, held);
+        }
         return new DestinationView(
                 address(destination),
                 destination.unsettledMessages(),
@@ -163,7 +184,11 @@ public final class Listings {
                 policy.isPaused(destination),
                 destination.kind().isTemporary(),
                 policy.isDeadLetterQueue(destination),
-                counts(destination::counted));
+                counts(destination::counted),
+                ready,
+                unacknowledged,
+                DestinationRates.inPerSecond(destination),
+                DestinationRates.outPerSecond(destination));
     }
 
     // ---- subscriptions
@@ -189,7 +214,8 @@ public final class Listings {
                 subscription.unsettled(),
                 ages.seconds(subscription, true),
                 dispatcher.consumers(subscription),
-                terms.selector());
+                terms.selector(),
+                new UnacknowledgedCounts(state, dispatcher).of(subscription));
     }
 
     // ---- connections and their consumers

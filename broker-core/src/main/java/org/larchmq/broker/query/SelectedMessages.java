@@ -7,6 +7,7 @@ import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.session.RootCause;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
@@ -94,6 +95,11 @@ public final class SelectedMessages implements SessionOutput {
         boolean isFromThere = filter.origin().isEmpty() || filter.origin().equals(origin);
         String cause = trail.cause().isEmpty() ? trail.reason() : trail.cause();
         return isFromThere
+                && (filter.reason().isEmpty() || filter.reason().equals(trail.reason()))
+                && (filter.exception().isEmpty()
+                        || trail.isDeadLetter()
+                                && filter.exception()
+                                        .equals(RootCause.of(trail.cause()).exception()))
                 && (filter.cause().isEmpty() || filter.cause().equals(cause))
                 && (trail.reason().contains(filter.about()) || trail.cause().contains(filter.about()));
     }

@@ -10,8 +10,11 @@ import java.util.Objects;
  * @param about    text in the reason or the cause of a dead letter
  * @param cause    the whole cause of a dead letter, or its whole reason if it has no cause
  * @param time     when a message was first stored, or its delivery time if that is later
+ * @param reason   the whole reason of a dead letter
+ * @param exception the {@link RootCause#exception} of a dead letter
  */
-public record MessageFilter(String selector, String origin, String about, String cause, TimeRange time) {
+public record MessageFilter(
+        String selector, String origin, String about, String cause, TimeRange time, String reason, String exception) {
     public static final MessageFilter ALL = new MessageFilter("", "", "", "");
 
     public MessageFilter {
@@ -21,6 +24,11 @@ public record MessageFilter(String selector, String origin, String about, String
         Objects.requireNonNull(cause, "cause");
     }
 
+    /** A filter for any reason and exception. */
+    public MessageFilter(String selector, String origin, String about, String cause, TimeRange time) {
+        this(selector, origin, about, cause, time, "", "");
+    }
+
     /** A filter for messages of any time. */
     public MessageFilter(String selector, String origin, String about, String cause) {
         this(selector, origin, about, cause, TimeRange.ALL);
@@ -28,6 +36,6 @@ public record MessageFilter(String selector, String origin, String about, String
 
     /** Whether it asks for what only a message's trail says. */
     public boolean asksForTrail() {
-        return !origin.isEmpty() || !about.isEmpty() || !cause.isEmpty();
+        return !origin.isEmpty() || !about.isEmpty() || !cause.isEmpty() || !reason.isEmpty() || !exception.isEmpty();
     }
 }

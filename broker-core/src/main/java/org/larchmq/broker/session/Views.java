@@ -37,7 +37,13 @@ public interface Views {
     record Counts(
             long in, long out, long acknowledged, long redelivered, long deadLettered, long expired, long dropped) {}
 
-    /** @param oldestSeconds age of the first message that is not settled; 0 for none */
+    /**
+     * A topic shows the highest unsettled, ready and unacknowledged counts among its subscriptions.
+     *
+     * @param ready unsettled messages that no consumer or prepared transaction holds
+     * @param oldestSeconds age of the first message that is not settled; 0 for none
+     * @param inPerSecond average over the last sampling interval, like {@code outPerSecond}
+     */
     record DestinationView(
             String destination,
             long unsettled,
@@ -48,7 +54,11 @@ public interface Views {
             boolean paused,
             boolean temporary,
             boolean forDeadLetters,
-            Counts counts) {}
+            Counts counts,
+            long ready,
+            long unacknowledged,
+            double inPerSecond,
+            double outPerSecond) {}
 
     record SubscriptionView(
             String destination,
@@ -59,7 +69,8 @@ public interface Views {
             long lag,
             long lagSeconds,
             int consumers,
-            String selector) {}
+            String selector,
+            long unacknowledged) {}
 
     record ConsumerView(
             String destination,

@@ -219,6 +219,11 @@ public final class Destination {
             inventory.traffic().add(event, messages); // its topic counts a message
     }
 
+    /** Null until the first message is counted. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
     public long counted(Traffic.Event event) {
         return traffic == null ? 0 : traffic.of(event);
     }

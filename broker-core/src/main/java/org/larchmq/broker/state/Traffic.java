@@ -16,9 +16,32 @@ public final class Traffic {
     private static final int EVENTS = Event.values().length;
 
     private final long[] counts = new long[EVENTS];
+    private long sampledIn;
+    private long sampledOut;
+    private double inPerSecond;
+    private double outPerSecond;
 
     public long of(Event event) {
         return counts[event.ordinal()];
+    }
+
+    /** Updates the rates, to one decimal place. Returns the messages in and out since the previous sample. */
+    public long sample(long elapsedNanos) {
+        long in = of(Event.IN) - sampledIn;
+        long out = of(Event.OUT) - sampledOut;
+        sampledIn += in;
+        sampledOut += out;
+        inPerSecond = Math.round(in * 1e10 / elapsedNanos) / 10.0;
+        outPerSecond = Math.round(out * 1e10 / elapsedNanos) / 10.0;
+        return in + out;
+    }
+
+    public double inPerSecond() {
+        return inPerSecond;
+    }
+
+    public double outPerSecond() {
+        return outPerSecond;
     }
 
     void add(Event event, long messages) {

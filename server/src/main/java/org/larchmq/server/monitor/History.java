@@ -4,22 +4,26 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Stream;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Views.Counts;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Figures;
 
 /**
- * Keeps the last hour of figures for charts: of the broker, and of the destinations whose charts were asked for most recently.
- * That takes less than 8 MiB, however many destinations there are. Any thread.
+ * Keeps the last hour of figures for charts: of the broker, of the destinations whose charts were asked for most recently,
+ * and of those that were busiest most recently. That takes about 8 MiB, however many destinations there are. Any thread.
  */
 public final class History {
     public static final int SAMPLE_SECONDS = 5;
     static final int MOST_SAMPLES = 3600 / SAMPLE_SECONDS;
     static final int MOST_DESTINATIONS = 100;
+    private static final int MAX_BUSY_DESTINATIONS = 50;
 
     private final Series total = new Series();
     private final LinkedHashMap<Address, Series> watched = new LinkedHashMap<>();
+    /** Separate from {@link #watched}, so that traffic on many destinations cannot evict an open chart. */
+    private final LinkedHashMap<Address, Series> busy = new LinkedHashMap<>();
 
     /** The rates are averages since the sample before. */
     public record Sample(Instant at, double inPerSecond, double outPerSecond, long unsettled) {}
@@ -31,6 +35,7 @@ public final class History {
     /** Returns the samples of a destination, which is sampled from now on. */
     public synchronized List<Sample> watch(Address address, DestinationView now) {
         Series series = watched.remove(address);
+        if (series == null) series = busy.remove(address);
         if (series == null) {
             series = new Series();
             series.add(now.counts(), now.unsettled());
@@ -44,6 +49,7 @@ public final class History {
     /** Takes the next samples. @throws AdminException when the broker does not answer */
     public void sample(Node node) {
         Figures figures = node.ask(Administrator::figures);
+        markBusy(node.ask(shard -> shard.listings().sampleRates(MAX_BUSY_DESTINATIONS)));
         for (Address address : addTotal(figures.counts(), figures.backlog().unsettled())) {
             try {
                 add(address, node.read(shard -> shard.listings().destination(address.isTopic(), address.name())));
@@ -54,18 +60,31 @@ public final class History {
         }
     }
 
+    private synchronized void markBusy(List<String> destinations) {
+        for (String destination : destinations) {
+            Address address = Address.parse(destination);
+            if (watched.containsKey(address)) continue;
+            Series series = busy.remove(address);
+            busy.put(address, series == null ? new Series() : series);
+        }
+        while (busy.size() > MAX_BUSY_DESTINATIONS)
+            busy.remove(busy.keySet().iterator().next());
+    }
+
     /** Returns the destinations to sample. */
     synchronized List<Address> addTotal(Counts counts, long unsettled) {
         total.add(counts, unsettled);
-        return List.copyOf(watched.keySet());
+        return Stream.concat(watched.keySet().stream(), busy.keySet().stream()).toList();
     }
 
     private synchronized void add(Address address, DestinationView now) {
-        if (watched.containsKey(address)) watched.get(address).add(now.counts(), now.unsettled());
+        Series series = watched.getOrDefault(address, busy.get(address));
+        if (series != null) series.add(now.counts(), now.unsettled());
     }
 
     private synchronized void forget(Address address) {
         watched.remove(address);
+        busy.remove(address);
     }
 
     private static final class Series {

@@ -61,8 +61,8 @@ public final class BrokerOperations {
                         .lists(Check.class, BrokerOperations::check),
                 reading(
                                 "history",
-                                "Show the message rates of the last hour. Sampling of a destination starts with the first"
-                                        + " request for it.")
+                                "Show the message rates of the last hour. The 50 busiest destinations are always sampled,"
+                                        + " others from the first request.")
                         .with(OF)
                         .lists(History.Sample.class, BrokerOperations::history),
                 reading("settings", "List the effective settings and their sources.")

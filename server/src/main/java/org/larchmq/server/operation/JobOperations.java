@@ -45,6 +45,8 @@ final class JobOperations {
         MessageOperations.ORIGIN,
         MessageOperations.ABOUT.notBlank(),
         MessageOperations.CAUSE.notBlank(),
+        MessageOperations.REASON.notBlank(),
+        MessageOperations.EXCEPTION.notBlank(),
         MessageOperations.FROM,
         MessageOperations.BEFORE,
         PLACE,

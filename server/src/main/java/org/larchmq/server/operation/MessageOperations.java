@@ -11,6 +11,7 @@ import static org.larchmq.server.operation.ReplayOperations.source;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.query.MessageListing;
 import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.MessageSource;
+import org.larchmq.broker.session.RootCause;
 import org.larchmq.broker.session.TimeRange;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
@@ -32,7 +34,7 @@ import org.larchmq.server.operation.MessageView.MessageDetails;
 
 /** Operations that look at messages, or send one. */
 public final class MessageOperations {
-    private static final int SHOWN_BODY_BYTES = 64 << 10;
+    static final int SHOWN_BODY_BYTES = 64 << 10;
     private static final int MOST_GROUPS = 200;
     private static final int MOST_GROUPED = 100_000;
 
@@ -47,6 +49,14 @@ public final class MessageOperations {
     static final Parameter<String> CAUSE = Parameter.text(
                     "cause", "Only dead letters with exactly this cause, or with this reason and no cause.")
             .or("");
+    static final Parameter<String> REASON = Parameter.text("reason", "Only dead letters with exactly this reason.")
+            .or("");
+    static final Parameter<String> EXCEPTION = Parameter.text(
+                    "exception", "Only dead letters whose root cause has this fully qualified class, or 'none'.")
+            .or("");
+    private static final Parameter<Grouping> BY = Parameter.choice(
+                    "by", "Group by the whole cause, or by the class of the root cause.", Grouping.class)
+            .or(Grouping.CAUSE);
     static final Parameter<String> PLACE = Parameter.text(
                     "place", "One message, by its position: the 'place' that browse shows.")
             .map(MessageOperations::checkPlace);
@@ -76,8 +86,24 @@ public final class MessageOperations {
     /** A part of a body as it is stored. The parts add up to {@code bodyBytes}, and all have the same {@code id}. */
     public record BodyPart(String id, int bodyBytes, byte[] base64) {}
 
-    /** Dead letters that came from one destination for one cause. */
-    public record DeadGroup(String queue, String origin, long messages, String reason, String cause) {}
+    private enum Grouping {
+        CAUSE,
+        EXCEPTION
+    }
+
+    /**
+     * Dead letters with the same origin and reason, and the same cause or exception class; the other of the two is empty.
+     *
+     * @param rootCause with an exception class, the root cause of the group's first message
+     */
+    public record DeadGroup(
+            String queue,
+            String origin,
+            long messages,
+            String reason,
+            String cause,
+            String exception,
+            String rootCause) {}
 
     /** @param grouped how many of the dead letters are in the groups */
     public record DeadLetters(long messages, long grouped, List<DeadGroup> groups) {}
@@ -91,7 +117,7 @@ public final class MessageOperations {
                                 "List the messages of a queue or subscription in the order of delivery, without taking them.")
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
-                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, FROM, BEFORE, LAST, SINCE)
+                        .with(SELECTOR, ORIGIN, ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
@@ -108,7 +134,8 @@ public final class MessageOperations {
                         .on(DESTINATION, Permission.SEND)
                         .with(TEXT, PROPERTIES, PRIORITY)
                         .does(MessageOperations::send),
-                revealing("message dead", "Count the dead letters of all queues by origin and cause.")
+                revealing("message dead", "Count the dead letters of all queues by origin, reason and cause.")
+                        .with(BY)
                         .answers(DeadLetters.class, MessageOperations::dead));
     }
 
@@ -122,7 +149,14 @@ public final class MessageOperations {
     static MessageFilter filter(Call call) {
         var time = new TimeRange(
                 call.get(FROM).orElse(Long.MIN_VALUE), call.get(BEFORE).orElse(Long.MAX_VALUE));
-        return new MessageFilter(call.get(SELECTOR), call.get(ORIGIN), call.get(ABOUT), call.get(CAUSE), time);
+        return new MessageFilter(
+                call.get(SELECTOR),
+                call.get(ORIGIN),
+                call.get(ABOUT),
+                call.get(CAUSE),
+                time,
+                call.get(REASON),
+                call.get(EXCEPTION));
     }
 
     static Scan.Source<StoredView> stored(Call call, MessageSource source) {
@@ -192,6 +226,8 @@ public final class MessageOperations {
 
     private static DeadLetters dead(Call call) {
         Map<DeadGroup, Long> counts = new LinkedHashMap<>();
+        Map<DeadGroup, String> rootCauses = new HashMap<>();
+        boolean byException = call.get(BY) == Grouping.EXCEPTION;
         Scan scan = new Scan();
         long all = 0;
         for (String name : call.read(shard -> shard.listings().deadLetterQueues())) {
@@ -202,14 +238,23 @@ public final class MessageOperations {
                     MessageListing.FIRST,
                     MOST_GROUPED,
                     message -> message.trail().filter(Trail::isDeadLetter).ifPresent(trail -> {
+                        RootCause root = byException ? RootCause.of(trail.cause()) : new RootCause("", "");
                         DeadGroup key = new DeadGroup(
-                                queue.destination(), MessageReader.origin(trail), 0, trail.reason(), trail.cause());
-                        if (counts.size() < MOST_GROUPS || counts.containsKey(key)) counts.merge(key, 1L, Long::sum);
+                                queue.destination(),
+                                MessageReader.origin(trail),
+                                0,
+                                trail.reason(),
+                                byException ? "" : trail.cause(),
+                                root.exception(),
+                                "");
+                        if (counts.size() == MOST_GROUPS && !counts.containsKey(key)) return;
+                        counts.merge(key, 1L, Long::sum);
+                        rootCauses.putIfAbsent(key, root.text());
                     }));
         }
         List<DeadGroup> groups = new ArrayList<>();
-        counts.forEach(
-                (key, messages) -> groups.add(new DeadGroup(key.queue, key.origin, messages, key.reason, key.cause)));
+        counts.forEach((key, messages) -> groups.add(new DeadGroup(
+                key.queue, key.origin, messages, key.reason, key.cause, key.exception, rootCauses.get(key))));
         groups.sort(Comparator.comparingLong(DeadGroup::messages).reversed());
         return new DeadLetters(
                 all, groups.stream().mapToLong(DeadGroup::messages).sum(), groups);

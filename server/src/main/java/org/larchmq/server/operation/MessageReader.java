@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.larchmq.broker.session.RootCause;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.message.ByteReader;
@@ -68,7 +69,8 @@ final class MessageReader {
                 trail.attempts(),
                 time(trail.atMillis()),
                 trail.consumer(),
-                trail.redriven());
+                trail.redriven(),
+                RootCause.of(trail.cause()).text());
     }
 
     static String origin(Trail trail) {
@@ -88,10 +90,29 @@ final class MessageReader {
         if (MessageLayout.isLarge(message, 0)) return "(large)";
         int bodyAt = MessageLayout.bodyAt(message, 0);
         byte[] first = Arrays.copyOfRange(message.array(), bodyAt, Math.min(message.limit(), bodyAt + PREVIEW_BYTES));
+        if (MessageParts.hasValues(type) && first.length > 0) return previewOfValues(first);
         String text = type == MessageLayout.BODY_TEXT
                 ? utf8(first)
                 : new String(first, StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ".");
         return first.length < stored.bodyBytes() ? text + "…" : text;
+    }
+
+    /** Writes the entries of a map or stream that are complete in the first bytes of its body. */
+    private String previewOfValues(byte[] first) {
+        boolean isMap = type == MessageLayout.BODY_MAP;
+        StringBuilder text = new StringBuilder(isMap ? "{" : "[");
+        ByteReader in = new ByteReader(ByteBuffer.wrap(first));
+        try {
+            int entries = in.getInt();
+            for (int i = 0; i < entries; i++) {
+                if (i > 0) text.append(',');
+                if (isMap) text.append(Json.text(in.getShortString())).append(':');
+                text.append(Json.text(value(in)));
+            }
+        } catch (ProtocolException e) {
+            return text + (first.length < stored.bodyBytes() ? "…" : "(malformed)");
+        }
+        return text + (isMap ? "}" : "]");
     }
 
     private String utf8(byte[] first) {
@@ -138,7 +159,8 @@ final class MessageReader {
     private Optional<String> text(byte[] body) {
         if (MessageLayout.isCompressed(message, 0)) return Optional.empty();
         if (type == MessageLayout.BODY_TEXT) return Optional.of(utf8(body));
-        if (!MessageParts.hasValues(type) || body.length < stored.bodyBytes()) return Optional.empty();
+        if (!MessageParts.hasValues(type)) return Optional.empty();
+        if (body.length < stored.bodyBytes()) return Optional.of(previewOfValues(body));
         boolean isMap = type == MessageLayout.BODY_MAP;
         Map<String, Object> items = fields(ByteBuffer.wrap(body), (in, into) -> {
             for (int left = in.getCount(1); left > 0; left--)

@@ -38,7 +38,8 @@ public record MessageView(
             int attempts,
             Optional<Instant> at,
             String consumer,
-            int redriven) {}
+            int redriven,
+            String rootCause) {}
 
     /**
      * All of a message, with the beginning of its body.

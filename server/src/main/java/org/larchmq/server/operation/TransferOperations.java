@@ -3,6 +3,7 @@ package org.larchmq.server.operation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +76,11 @@ public final class TransferOperations {
                         .with(MessageOperations.SELECTOR, MessageOperations.FROM, MessageOperations.BEFORE)
                         .paged()
                         .lists(EncodedMessage.class, TransferOperations::read),
-                Operation.revealing("schedule part", "Read a part of a large delayed message; used by export.")
+                Operation.revealing("schedule show", "Show a delayed message with the first 64 KiB of its body.")
+                        .on(ReplayOperations.SOURCE, Permission.BROWSE)
+                        .with(ID)
+                        .answers(MessageView.MessageDetails.class, TransferOperations::showDelayed),
+                Operation.revealing("schedule part", "Read a part of the body of a delayed message.")
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(ID, PART)
                         .answers(DelayedPart.class, TransferOperations::delayedPart),
@@ -118,6 +123,16 @@ public final class TransferOperations {
         return call.read(shard -> shard.delayed().page(address.isTopic(), address.name(), filter, after, limit));
     }
 
+    private static MessageView.MessageDetails showDelayed(Call call) {
+        byte[] first = delayedPart(call).base64(); // also checks that the message belongs to the authorized destination
+        MessageId id = MessageId.parse(call.get(ID));
+        StoredView stored = call.read(shard -> shard.delayedMessage(id, MessageReader.PREVIEW_BYTES))
+                .orElseThrow(() -> AdminError.NOT_FOUND.because(
+                        id + " is no longer delayed", "look for it with 'larchmq message find'"));
+        return new MessageReader(stored)
+                .details(Arrays.copyOf(first, Math.min(first.length, MessageOperations.SHOWN_BODY_BYTES)));
+    }
+
     private static DelayedPart delayedPart(Call call) {
         Address address = call.get(ReplayOperations.SOURCE);
         MessageId id = MessageId.parse(call.get(ID));
@@ -129,7 +144,8 @@ public final class TransferOperations {
                                 call.get(PART).intValue()))
                 .map(DelayedPart::new)
                 .orElseThrow(() -> AdminError.NOT_FOUND.because(
-                        address + " has no large delayed message " + id + " with part " + call.get(PART),
+                        address + " has no delayed message " + id
+                                + (call.get(PART) > 0 ? " with part " + call.get(PART) : ""),
                         "check whether it has become due"));
     }
 

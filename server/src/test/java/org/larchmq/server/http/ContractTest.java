@@ -180,6 +180,7 @@ class ContractTest {
                 "destination", "imported", "id", "ID:a-1", "bodyType", "text", "deliveryTime", "2099-01-01T00:00:00Z"));
         assertThat(ok("message/import", "upload", "u", "lines", line)).containsEntry("imported", 1L);
         assertThat(first("message/read", "queue", "imported", "delayed", true)).containsKey("base64");
+        assertThat(ok("schedule/show", "queue", "imported", "id", "ID:a-1")).containsEntry("text", "hi");
         assertThat(ok("schedule/part", "queue", "imported", "id", "ID:a-1")).containsEntry("base64", "aGk=");
     }
 

@@ -132,7 +132,8 @@ class MetricsTest {
         for (int i = 0; i < 1_000; i++) {
             Counts counts = new Counts(i % 7, 0, 0, 0, 0, 0, 0);
             history.watch(
-                    new Address(false, "q" + i), new DestinationView("", 0, 0, 0, 0, 0, false, false, false, counts));
+                    new Address(false, "q" + i),
+                    new DestinationView("", 0, 0, 0, 0, 0, false, false, false, counts, 0, 0, 0, 0));
             watched = history.addTotal(counts, 0);
         }
         assertThat(watched).hasSize(History.MOST_DESTINATIONS).contains(new Address(false, "q999"));

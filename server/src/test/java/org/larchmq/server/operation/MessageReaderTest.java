@@ -3,6 +3,7 @@ package org.larchmq.server.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,19 @@ class MessageReaderTest {
                         .details(body.toByteArray())
                         .text())
                 .contains("{\"id\":\"9223372036854775807\"}");
+    }
+
+    @Test
+    void thePreviewOfAMapShowsTheEntriesThatFit() {
+        ByteWriter body = new ByteWriter(256).putInt(3);
+        Values.write(body.putShortString("id"), 7);
+        Values.write(body.putShortString("gift"), null);
+        Values.write(body.putShortString("note"), "x".repeat(100));
+        String ascii = new String(body.toByteArray(), StandardCharsets.US_ASCII);
+        assertThat(reader(MessageLayout.BODY_MAP, ascii, Map.of(), none -> {})
+                        .view()
+                        .preview())
+                .isEqualTo("{\"id\":7,\"gift\":null,\"note\":…");
     }
 
     @Test

@@ -41,7 +41,7 @@ class OperationMatrixTest {
             operator | delete       | destination delete
             operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
-            operator | browse       | message read, schedule part
+            operator | browse       | message read, schedule show, schedule part
             operator |              | message import
             operator | consume      | message delete
             operator | consume,send | message move
