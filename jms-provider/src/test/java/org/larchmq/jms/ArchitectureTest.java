@@ -49,6 +49,7 @@ class ArchitectureTest {
                         "org.larchmq.wire..",
                         "org.larchmq.message",
                         "org.larchmq.tls",
+                        "org.larchmq.routing",
                         "org.larchmq.scram",
                         "org.larchmq.compression",
                         "org.larchmq.jms..")

@@ -34,6 +34,7 @@ class ArchitectureTest {
                         "org.larchmq.wire",
                         "org.larchmq.store.io",
                         "org.larchmq.tls",
+                        "org.larchmq.routing",
                         "org.larchmq.scram",
                         "org.larchmq.compression",
                         "org.larchmq.broker.access",

@@ -36,6 +36,7 @@ class DependencyTest {
                         "org.larchmq.wire",
                         "org.larchmq.message",
                         "org.larchmq.tls",
+                        "org.larchmq.routing",
                         "org.larchmq.scram",
                         "org.larchmq.protocol.amqp",
                         "org.larchmq.protocol.connection",

@@ -69,7 +69,11 @@ public enum ErrorCode implements org.larchmq.wire.ErrorCode {
      */
     REFUSED_BEFORE(32),
     /** This broker of a cluster does not serve clients now, and knows none that does. Another one may. */
-    NOT_LEADER(33);
+    NOT_LEADER(33),
+    /** The client and the shard have different routes. Nothing was stored; the client routes the request again. */
+    STALE_ROUTE(34),
+    /** A shard that the request needs cannot be reached. The text names it. */
+    SHARD_UNAVAILABLE(35);
 
     private static final Map<Integer, ErrorCode> BY_NUMBER = new HashMap<>();
 

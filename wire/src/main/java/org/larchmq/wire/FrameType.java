@@ -130,6 +130,12 @@ public enum FrameType {
     HALF_PREPARE(0x49),
     /** Says how a local transaction has ended. {@link HalfFrames}; answered by REPLY, its name is what was decided. */
     HALF_DECIDE(0x4A),
+    /** {@link RouteFrames.OpenRouted}; answered by REPLY as OPEN_DESTINATION. */
+    OPEN_ROUTED(0x50, 5),
+    /** version 8: the client follows these routes, and its non-durable subscribers are attached to all of their shards. */
+    CONFIRM_ROUTES(0x51, 5),
+    /** The body of CREATE_CONSUMER, sent to main: creates or replaces a durable subscription on all of its shards. Answered by REPLY. */
+    DEFINE_SUBSCRIPTION(0x52, 5),
 
     /** {@link Frames.Welcome}. */
     WELCOME(0x81),
@@ -170,6 +176,8 @@ public enum FrameType {
      * gives back what the application has not seen.
      */
     CONSUMER_ENDED(0x99),
+    /** {@link org.larchmq.routing.Routes}: follows a WELCOME that names a shard, and every change. */
+    ROUTES(0xD0, 5),
 
     /** Asks how a local transaction has ended. {@link HalfFrames}; answered by HALF_DECIDE. */
     HALF_CHECK(0xC8);

@@ -123,6 +123,7 @@ public final class Frames {
      *                        Compression}
      * @param timeMillis      the broker's clock, ms since 1970: it decides about delivery times and expiration
      * @param cluster         the cluster that the broker leads
+     * @param shard           since version 5, a name that follows only in a sharded cluster; ROUTES is then the next frame
      */
     public record Welcome(
             int version,
@@ -135,9 +136,37 @@ public final class Frames {
             long position,
             int compressions,
             long timeMillis,
-            ClusterView cluster) {
+            ClusterView cluster,
+            String shard) {
         public Welcome {
             Objects.requireNonNull(storeId, "storeId");
+        }
+
+        public Welcome(
+                int version,
+                String brokerId,
+                String brokerVersion,
+                UUID storeId,
+                int maxMessageBytes,
+                int sendWindowBytes,
+                int heartbeatMillis,
+                long position,
+                int compressions,
+                long timeMillis,
+                ClusterView cluster) {
+            this(
+                    version,
+                    brokerId,
+                    brokerVersion,
+                    storeId,
+                    maxMessageBytes,
+                    sendWindowBytes,
+                    heartbeatMillis,
+                    position,
+                    compressions,
+                    timeMillis,
+                    cluster,
+                    "");
         }
 
         public void encode(ByteWriter out) {
@@ -151,6 +180,7 @@ public final class Frames {
                     .putByte(compressions)
                     .putLong(timeMillis);
             cluster.encode(out);
+            if (!shard.isEmpty()) out.putShortString(shard);
             FrameType.end(out, mark);
         }
 
@@ -169,7 +199,8 @@ public final class Frames {
                     in.getLong(),
                     in.getUnsignedByte(),
                     in.getLong(),
-                    ClusterView.decode(in));
+                    ClusterView.decode(in),
+                    in.remaining() == 0 ? "" : in.getShortString());
             in.end();
             return welcome;
         }
@@ -288,7 +319,16 @@ public final class Frames {
         }
 
         public void encode(ByteWriter out) {
-            int mark = FrameType.CREATE_CONSUMER.begin(out);
+            encode(FrameType.CREATE_CONSUMER, out);
+        }
+
+        /** Writes a DEFINE_SUBSCRIPTION frame for this consumer's durable subscription. */
+        public void encodeAsDefinition(ByteWriter out) {
+            encode(FrameType.DEFINE_SUBSCRIPTION, out);
+        }
+
+        private void encode(FrameType type, ByteWriter out) {
+            int mark = type.begin(out);
             out.putInt(requestId).putInt(consumerId).putByte(kind.number()).putShortString(destination);
             out.putString(selector)
                     .putByte(flags)

@@ -13,7 +13,14 @@ class ArchitectureTest {
     /** An application gets this module on its class path: it brings nothing along. */
     @Test
     void wireDependsOnMessageAndTheJdkOnly() {
-        mayUse("org.larchmq.wire", "org.larchmq.wire", "org.larchmq.message", "java..", "org.jspecify..");
+        mayUse(
+                "org.larchmq.wire",
+                "org.larchmq.wire",
+                "org.larchmq.routing",
+                "org.larchmq.message",
+                "java..",
+                "org.jspecify..");
+        mayUse("org.larchmq.routing", "org.larchmq.routing", "org.larchmq.message", "java..", "org.jspecify..");
     }
 
     /** Other protocols and the log share the layout of a message; frames are not their concern. */

@@ -11,6 +11,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Values;
+import org.larchmq.routing.Routes;
 
 /**
  * Reads every frame and every message to its end, as the Javadoc of {@link FrameType}, the body classes and {@link
@@ -53,6 +54,10 @@ final class FrameWalk {
             case PING -> in.getLong();
             case PONG -> in.skip(12);
             case ADMIN, UNSUBSCRIBE, SET_CLIENT_ID -> admin(in);
+            case OPEN_ROUTED -> RouteFrames.OpenRouted.decode(in);
+            case CONFIRM_ROUTES -> in.getLong();
+            case DEFINE_SUBSCRIPTION -> Frames.CreateConsumer.decode(in);
+            case ROUTES -> Routes.decode(in);
             case CLAIM_GROUPS -> ClaimGroupsFrame.decode(in);
             case ASK, RECALL -> in.skip(4);
             case BROWSE -> in.skip(16);

@@ -14,6 +14,10 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Values;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.ShardRoute;
+import org.larchmq.routing.SlotTable;
 
 /** Frames and messages: the fixed ones that the golden files show, and random ones. */
 final class Samples {
@@ -129,6 +133,18 @@ final class Samples {
             case DRAIN -> out.putInt(16).putInt(3).putByte(1);
             case UNSUBSCRIBE -> out.putInt(17).putShortString("eu1");
             case SET_CLIENT_ID -> out.putInt(18).putShortString("shop1");
+            case OPEN_ROUTED -> out.putInt(3).putByte(0).putShortString("q").putLong(7);
+            case CONFIRM_ROUTES -> out.putLong(7);
+            case DEFINE_SUBSCRIPTION ->
+                out.putInt(3)
+                        .putInt(0)
+                        .putByte(1)
+                        .putShortString("t")
+                        .putString("")
+                        .putByte(4)
+                        .putShortString("s")
+                        .putLong(0);
+            case ROUTES -> routes().encode(out);
             case CLAIM_GROUPS -> out.putInt(3).putInt(1).putInt(2).putByte(0);
             case ASK, RECALL -> out.putInt(3);
             case BROWSE -> out.putInt(19).putInt(3).putInt(100).putInt(1 << 20);
@@ -348,5 +364,19 @@ final class Samples {
 
     static String string(Random random) {
         return STRINGS.get(random.nextInt(STRINGS.size()));
+    }
+
+    private static Routes routes() {
+        PlacementRule rule = Routes.SINGLE
+                .ruleFor("q")
+                .prepare("q", SlotTable.wholeOn("b"), PlacementRule.Intent.CREATE, 4)
+                .advance(5)
+                .advance(6)
+                .advance(7);
+        return new Routes(
+                7,
+                List.of(new ShardRoute("b", new UUID(1, 0), List.of("h:1"), List.of())),
+                List.of(rule),
+                List.of("DLQ"));
     }
 }

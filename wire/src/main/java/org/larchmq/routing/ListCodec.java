@@ -1,0 +1,48 @@
+package org.larchmq.routing;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ProtocolException;
+
+/** Encodes a list as a 4-byte count followed by its items. */
+@NullMarked
+public final class ListCodec {
+    private ListCodec() {}
+
+    public static <T> void write(ByteWriter out, Collection<T> items, BiConsumer<T, ByteWriter> encoder) {
+        out.putInt(items.size());
+        for (T item : items) encoder.accept(item, out);
+    }
+
+    public static <T> List<T> read(ByteReader in, Function<ByteReader, T> decoder) {
+        List<T> items = new ArrayList<>();
+        for (int left = in.getSize(); left > 0; left--) items.add(decoder.apply(in));
+        return List.copyOf(items);
+    }
+
+    public static void writeNames(ByteWriter out, Collection<String> names) {
+        write(out, names, (name, to) -> to.putShortString(name));
+    }
+
+    public static List<String> readNames(ByteReader in) {
+        return read(in, ByteReader::getShortString);
+    }
+
+    /** Writes a value as its 1-byte index in a list of choices. */
+    public static <T> void writeChoice(ByteWriter out, List<T> choices, T value) {
+        out.putByte(choices.indexOf(value));
+    }
+
+    public static <T> T readChoice(ByteReader in, List<T> choices) {
+        int index = in.getUnsignedByte();
+        if (index >= choices.size())
+            throw ProtocolException.malformed("index " + index + " among " + choices.size() + " choices");
+        return choices.get(index);
+    }
+}

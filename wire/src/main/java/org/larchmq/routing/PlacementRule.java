@@ -1,0 +1,123 @@
+package org.larchmq.routing;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+
+/**
+ * Places the queues and topics with a name, or with a prefix such as {@code orders.>}.
+ *
+ * <pre>
+ * | phase     | sends go to                       | becomes                          |
+ * | STABLE    | to, which equals from             | PREPARING                        |
+ * | PREPARING | from                              | SEALING, or is cancelled         |
+ * | SEALING   | from, but the moving slots wait   | RELEASING, or is cancelled       |
+ * | RELEASING | to; new owners hold back delivery | STABLE or UNSET                  |
+ * | UNSET     | as the enclosing rule says        | PREPARING                        |
+ *
+ * layout: pattern name, version 8, fence 8, phase 1, intent 1, from, to, former
+ * </pre>
+ *
+ * @param version the metadata version of the last change of phase
+ * @param fence the version of the last seal; sends that were routed with an older version are stale
+ */
+@NullMarked
+public record PlacementRule(
+        String pattern,
+        long version,
+        long fence,
+        Phase phase,
+        Intent intent,
+        SlotTable from,
+        SlotTable to,
+        FormerOwners former) {
+    /** The order is part of the layout. An unset rule remains for its fence and its former owners. */
+    public enum Phase {
+        STABLE,
+        PREPARING,
+        SEALING,
+        RELEASING,
+        UNSET
+    }
+
+    /** What the current or last change does to the rule itself. The order is part of the layout. */
+    public enum Intent {
+        CREATE,
+        UPDATE,
+        REMOVE
+    }
+
+    public boolean isChanging() {
+        return phase != Phase.STABLE && phase != Phase.UNSET;
+    }
+
+    /** Starts a change. */
+    public PlacementRule prepare(String newPattern, SlotTable target, Intent newIntent, long newVersion) {
+        return new PlacementRule(newPattern, newVersion, fence, Phase.PREPARING, newIntent, to, target, former);
+    }
+
+    /** Moves a change to its next phase. */
+    public PlacementRule advance(long newVersion) {
+        return switch (phase) {
+            case PREPARING ->
+                new PlacementRule(pattern, newVersion, newVersion, Phase.SEALING, intent, from, to, former);
+            case SEALING -> new PlacementRule(pattern, newVersion, fence, Phase.RELEASING, intent, from, to, former);
+            case RELEASING -> finish(newVersion, intent == Intent.REMOVE, to).withFormer(former.after(from, to));
+            case STABLE, UNSET -> throw new IllegalStateException("the rule " + pattern + " is not changing");
+        };
+    }
+
+    /** Abandons a change before its switch. */
+    public PlacementRule cancel(long newVersion) {
+        return finish(newVersion, intent == Intent.CREATE, from);
+    }
+
+    private PlacementRule finish(long newVersion, boolean isUnset, SlotTable table) {
+        return new PlacementRule(
+                pattern, newVersion, fence, isUnset ? Phase.UNSET : Phase.STABLE, intent, table, table, former);
+    }
+
+    public PlacementRule withFormer(FormerOwners next) {
+        return new PlacementRule(pattern, version, fence, phase, intent, from, to, next);
+    }
+
+    /** Returns this rule as it applies to the names of an unset rule that it encloses. */
+    PlacementRule including(PlacementRule unset) {
+        return new PlacementRule(
+                pattern,
+                Math.max(version, unset.version),
+                Math.max(fence, unset.fence),
+                phase,
+                intent,
+                from,
+                to,
+                former.union(unset.former));
+    }
+
+    /** Returns the route of all of the rule's destinations together. */
+    public Route route() {
+        return new Route(this, RulePatterns.isPrefix(pattern) ? Route.ANY_NAME : Slots.of(pattern));
+    }
+
+    public void encode(ByteWriter out) {
+        out.putShortString(pattern).putLong(version).putLong(fence);
+        ListCodec.writeChoice(out, List.of(Phase.values()), phase);
+        ListCodec.writeChoice(out, List.of(Intent.values()), intent);
+        from.encode(out);
+        to.encode(out);
+        former.encode(out);
+    }
+
+    public static PlacementRule decode(ByteReader in) {
+        return new PlacementRule(
+                in.getShortString(),
+                in.getLong(),
+                in.getLong(),
+                ListCodec.readChoice(in, List.of(Phase.values())),
+                ListCodec.readChoice(in, List.of(Intent.values())),
+                SlotTable.decode(in),
+                SlotTable.decode(in),
+                FormerOwners.decode(in));
+    }
+}

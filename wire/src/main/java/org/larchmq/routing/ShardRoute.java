@@ -1,0 +1,34 @@
+package org.larchmq.routing;
+
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+
+/**
+ * How clients reach a shard. Layout: name, storeId 16, addresses, TLS addresses (lists of names).
+ *
+ * @param addresses {@code host:port} of each replica; a follower redirects to the leader
+ */
+@NullMarked
+public record ShardRoute(String name, UUID storeId, List<String> addresses, List<String> tlsAddresses) {
+    public ShardRoute {
+        addresses = List.copyOf(addresses);
+        tlsAddresses = List.copyOf(tlsAddresses);
+    }
+
+    void encode(ByteWriter out) {
+        out.putShortString(name).putLong(storeId.getMostSignificantBits()).putLong(storeId.getLeastSignificantBits());
+        ListCodec.writeNames(out, addresses);
+        ListCodec.writeNames(out, tlsAddresses);
+    }
+
+    static ShardRoute decode(ByteReader in) {
+        return new ShardRoute(
+                in.getShortString(),
+                new UUID(in.getLong(), in.getLong()),
+                ListCodec.readNames(in),
+                ListCodec.readNames(in));
+    }
+}
