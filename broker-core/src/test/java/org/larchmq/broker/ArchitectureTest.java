@@ -31,6 +31,7 @@ class ArchitectureTest {
             "session",
             "policy",
             "commit",
+            "sharding",
             "trace",
             "deadletter",
             "order",

@@ -2,6 +2,7 @@ package org.larchmq.broker.policy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
@@ -23,6 +24,7 @@ public final class SettingChanges {
     private final RunTimeSettings current;
     private final Journal journal;
     private final DestinationPolicy policy;
+    private Runnable precondition = () -> {};
     private Runnable listener;
     private Consumer<String> nameListener = name -> {};
 
@@ -112,9 +114,20 @@ public final class SettingChanges {
     }
 
     private void append(SettingChanged change) {
+        precondition.run();
         journal.append(change);
+        applied(Set.of(change.setting()));
+    }
+
+    /** Sets a check that may reject each change by throwing. */
+    public void beforeChange(Runnable check) {
+        precondition = check;
+    }
+
+    /** Puts the named settings into effect after log entries have changed them. */
+    public void applied(Set<String> names) {
         policy.catchUp();
-        nameListener.accept(change.setting());
+        names.forEach(nameListener);
         if (listener != null) listener.run();
     }
 }

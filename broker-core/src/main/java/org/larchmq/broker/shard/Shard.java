@@ -48,6 +48,8 @@ import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.sharding.ShardNetwork;
+import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.topology.DestinationRemoval;
@@ -80,6 +82,8 @@ public final class Shard {
 
     private final BrokerSettings settings;
     private final Foundation core;
+    private final ShardNetwork network;
+    private final Sharding sharding;
     private final CommitLog log;
     private final ShardState state;
     private final DestinationPolicy destinationPolicy;
@@ -136,6 +140,8 @@ public final class Shard {
         this.cycle = new CommitCycle(around.loop(), log, ledger, writer, dispatcher, host::failed);
         policy.onAdvance(cycle::schedule);
         this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
+        this.network = around.network();
+        this.sharding = Sharding.create(core, network);
         checkpointer.onFlushWanted(cycle::schedule);
         this.retentionQuota = new RetentionQuota(settings.store().retention(), around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, retentionQuota);
@@ -170,6 +176,11 @@ public final class Shard {
         rooms.settings().onChange(() -> {
             backlogs.settingsChanged();
             configureTracing();
+        });
+        rooms.settings().beforeChange(sharding.metadata()::checkChangeable);
+        sharding.metadata().onSettingsCopied(names -> {
+            dispatcher.pauses().settingsChanged();
+            rooms.settings().applied(names);
         });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
@@ -240,6 +251,7 @@ public final class Shard {
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
         review.begin();
         patterns.scheduleSweep();
+        sharding.start(core, network);
     }
 
     /** See {@link GivenUpMessages}. */
@@ -250,6 +262,11 @@ public final class Shard {
     /** See {@link RetentionQuota#replicaFreeBytes}. */
     public void replicaFreeBytes(long bytes) {
         retentionQuota.replicaFreeBytes(bytes);
+    }
+
+    /** The other shards, and the metadata that all share. */
+    public Sharding sharding() {
+        return sharding;
     }
 
     /** Where protocols come in. */

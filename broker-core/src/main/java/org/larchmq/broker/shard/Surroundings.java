@@ -3,6 +3,7 @@ package org.larchmq.broker.shard;
 import java.util.concurrent.Executor;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.loop.ShardLoop;
+import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.store.io.Clock;
 import org.larchmq.store.io.Disk;
 
@@ -15,4 +16,16 @@ import org.larchmq.store.io.Disk;
  * @param checkpointThread where checkpoints are written
  */
 public record Surroundings(
-        Disk disk, Clock clock, ShardLoop loop, Flusher flusher, Executor background, Executor checkpointThread) {}
+        Disk disk,
+        Clock clock,
+        ShardLoop loop,
+        Flusher flusher,
+        Executor background,
+        Executor checkpointThread,
+        ShardNetwork network) {
+    /** For a standalone broker. */
+    public Surroundings(
+            Disk disk, Clock clock, ShardLoop loop, Flusher flusher, Executor background, Executor checkpointThread) {
+        this(disk, clock, loop, flusher, background, checkpointThread, ShardNetwork.NONE);
+    }
+}

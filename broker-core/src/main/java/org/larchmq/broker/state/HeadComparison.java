@@ -56,6 +56,8 @@ public final class HeadComparison {
     private static TreeSet<String> describe(ShardState state) {
         TreeSet<String> lines = new TreeSet<>();
         lines.add("settings " + state.settings().values());
+        lines.add("metadata version " + state.metadata().version() + " with the checksum "
+                + state.metadata().checksum());
         lines.add("access records with the hash "
                 + state.settings().access().under("").hashCode());
         for (Destination destination : state.destinations()) {

@@ -53,6 +53,7 @@ public final class ShardState implements StateMachine {
     private final Decisions decisions;
     private final MemoryMessages inMemory;
     private final RunTimeSettings settings = new RunTimeSettings();
+    private final MetadataRecords metadata = new MetadataRecords(settings);
     private final LogPins pins = new LogPins();
     private final MemoryBudget budget;
     private final boolean skipSnapshots;
@@ -86,6 +87,7 @@ public final class ShardState implements StateMachine {
                 retentions,
                 settings,
                 settings.access(),
+                metadata,
                 schedule,
                 halves,
                 outcomes,
@@ -106,7 +108,7 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof ScheduleEntry due) schedule.apply(physicalOffset, due);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
-        else if (entry instanceof SettingEntry setting) settings.apply(setting);
+        else if (entry instanceof SettingEntry setting) metadata.apply(setting);
         else if (entry instanceof OutcomeEntry outcome) outcomes.apply(physicalOffset, outcome);
         else if (entry instanceof RetentionEntry retention) retentions.apply(retention);
         else throw noRule(entry);
@@ -302,6 +304,11 @@ public final class ShardState implements StateMachine {
     /** What administrators have set for destinations. */
     public RunTimeSettings settings() {
         return settings;
+    }
+
+    /** The metadata that all shards share. */
+    public MetadataRecords metadata() {
+        return metadata;
     }
 
     /** The replicas of the log, as far as its entries are applied; null for a broker that stands alone. */

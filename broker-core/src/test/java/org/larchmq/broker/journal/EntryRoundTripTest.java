@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +74,10 @@ class EntryRoundTripTest {
         }
         if (value instanceof AckList acks)
             return acks.parts().stream().map(EntryRoundTripTest::text).toList().toString();
+        if (value instanceof byte[] array) return Arrays.toString(array);
+        if (value instanceof Map<?, ?> map)
+            return map.keySet() + "="
+                    + map.values().stream().map(EntryRoundTripTest::text).toList();
         if (value instanceof DueMessages due) return due.messages().toString();
         if (value instanceof MessageStored stored) {
             return "MessageStored " + stored.destinationId() + " " + stored.transactionId() + " " + stored.queueOffset()

@@ -2,6 +2,8 @@ package org.larchmq.broker.journal;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.larchmq.broker.journal.BranchEntry.BranchCommitted;
 import org.larchmq.broker.journal.BranchEntry.BranchForgotten;
@@ -146,6 +148,7 @@ public final class EntrySamples {
                 new SettingChanged("queue://größe.>", "redelivery.delays", "0, 1s"),
                 new SettingChanged("topic://a", "ordering", ""),
                 new SettingEntry.AccessChanged("rules/role/shop", "shop\nsend orders.#"),
+                new SettingEntry.MetadataChanged(3, 4, new TreeMap<>(Map.of("a", new byte[] {7}, "b", new byte[0]))),
                 new ClusterChanged(
                         -3,
                         1,

@@ -20,6 +20,7 @@ import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.ScheduledView;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.upkeep.LogOpening;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.catalog.DataDirectory;
@@ -77,12 +78,27 @@ public final class SimulatedBroker implements LoadedBroker {
             boolean prepareBeside,
             BrokerSettings settings,
             LogOpening logs) {
+        this(disk, clock, flushBeside, prepareBeside, settings, logs, own -> ShardNetwork.NONE);
+    }
+
+    /** One of several shards. */
+    public SimulatedBroker(
+            Disk disk,
+            SimulatedClock clock,
+            boolean flushBeside,
+            boolean prepareBeside,
+            BrokerSettings settings,
+            LogOpening logs,
+            Function<SimulatedLoop, ShardNetwork> network) {
         loop = new SimulatedLoop(clock);
         Flusher flusher = flushBeside ? Flusher.beside(this::beginFlush, loop) : Flusher.inline();
         Executor preparing = prepareBeside ? loop::execute : Runnable::run;
         Host host = cause -> failure = cause;
         runtime = new ShardRuntime(
-                settings, new Surroundings(disk, clock, loop, flusher, preparing, loop::execute), host, logs);
+                settings,
+                new Surroundings(disk, clock, loop, flusher, preparing, loop::execute, network.apply(loop)),
+                host,
+                logs);
         shard = runtime.shard();
     }
 

@@ -1,6 +1,8 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
 import org.larchmq.broker.journal.HalfEntry;
@@ -8,6 +10,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.RetentionEntry;
+import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
@@ -37,6 +40,7 @@ final class FullState {
         shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));
         shard.apply(new SettingChanged("queue://orders", "ordering", "none"));
         shard.apply(new AccessChanged("rules/whole", "yes"));
+        shard.apply(new SettingEntry.MetadataChanged(1, 2, new TreeMap<>(Map.of("key", new byte[1]))));
         shard.apply(new ClusterChanged(3, 1, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of(), "a=1"));
         return shard;
     }

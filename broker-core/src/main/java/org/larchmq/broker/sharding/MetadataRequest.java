@@ -1,0 +1,76 @@
+package org.larchmq.broker.sharding;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ProtocolException;
+
+/** A request to {@link ShardService#METADATA}: type 1, then its fields. Settings are a count 4 and pairs of names. */
+@NullMarked
+public sealed interface MetadataRequest {
+    byte[] encode();
+
+    /** Type 1: asks main whether the calling shard could be added. The reply is one byte, 1 if its name is taken. */
+    record Check(Map<String, String> settings) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return withSettings(new ByteWriter(256).putByte(1), settings);
+        }
+
+        public static boolean isNameTaken(CallResult.Answered reply) {
+            return reply.payload().length > 0 && reply.payload()[0] != 0;
+        }
+    }
+
+    /**
+     * Type 2: registers a shard, reports the version it has committed, and waits for the next. The reply is a copy, or empty.
+     *
+     * @param mainStoreId the store of main in that version; 0 before the first
+     */
+    record Poll(ShardInfo shard, long mainStoreId, long version, long checksum, Map<String, String> settings)
+            implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return withSettings(
+                    shard.encode(new ByteWriter(256).putByte(2))
+                            .putLong(mainStoreId)
+                            .putLong(version)
+                            .putLong(checksum),
+                    settings);
+        }
+    }
+
+    /** Type 3: asks a shard for its full copy. */
+    record Fetch() implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new byte[] {3};
+        }
+    }
+
+    static MetadataRequest decode(byte[] request) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(request));
+        return switch (in.getByte()) {
+            case 1 -> new Check(readSettings(in));
+            case 2 -> new Poll(ShardInfo.decode(in), in.getLong(), in.getLong(), in.getLong(), readSettings(in));
+            case 3 -> new Fetch();
+            default -> throw ProtocolException.malformed("unknown metadata request");
+        };
+    }
+
+    private static byte[] withSettings(ByteWriter out, Map<String, String> settings) {
+        out.putInt(settings.size());
+        settings.forEach((name, value) -> out.putShortString(name).putShortString(value));
+        return out.toByteArray();
+    }
+
+    private static Map<String, String> readSettings(ByteReader in) {
+        Map<String, String> settings = new TreeMap<>();
+        for (int left = in.getCount(2 * Short.BYTES); left > 0; left--)
+            settings.put(in.getShortString(), in.getShortString());
+        return settings;
+    }
+}

@@ -1,0 +1,90 @@
+package org.larchmq.broker.sharding;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.state.MetadataRecords;
+
+/** The shards of the cluster and their leaders. Confined to the shard's event loop. */
+@NullMarked
+public final class ShardDirectory {
+    private final MetadataRecords records;
+    private final ShardNetwork network;
+    private final ShardInfo self;
+    private final List<Runnable> listeners = new ArrayList<>();
+    private List<ShardInfo> shards;
+
+    ShardDirectory(MetadataRecords records, ShardNetwork network) {
+        this.records = records;
+        this.network = network;
+        this.self = network.self(List.of());
+        this.shards = read();
+    }
+
+    private List<ShardInfo> read() {
+        List<ShardInfo> recorded = ShardRecords.shards(records);
+        boolean isAlone = self.storeId() == ShardNetwork.ANY_STORE || (isMain() && recorded.size() == 1);
+        return isAlone || recorded.isEmpty() ? List.of(self) : recorded;
+    }
+
+    /** The name of the local shard. */
+    public String self() {
+        return self.name();
+    }
+
+    public boolean isMain() {
+        return self.name().equals(ShardInfo.MAIN);
+    }
+
+    /** Whether there are several shards. False on a standalone broker, also if it runs on a shard's backup. */
+    public boolean isSharded() {
+        return shards.size() > 1;
+    }
+
+    /** Main first, then by name. Never empty. */
+    public List<ShardInfo> shards() {
+        return shards;
+    }
+
+    public Optional<ShardInfo> shard(String name) {
+        for (ShardInfo shard : shards) {
+            if (shard.name().equals(name)) return Optional.of(shard);
+        }
+        return Optional.empty();
+    }
+
+    /** Empty if no leader is reachable from here. */
+    public Optional<ShardLeader> leader(String shard) {
+        return shard(shard).flatMap(known -> network.leader(shard, known.storeId()));
+    }
+
+    /** Adds a listener for changes of shards, addresses and leaders. */
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    long storeId() {
+        return self.storeId();
+    }
+
+    /** The local shard as it should be recorded now. */
+    ShardInfo current() {
+        return network.self(shard(self()).map(ShardInfo::brokers).orElse(List.of()));
+    }
+
+    boolean isRegistered(String name, long storeId) {
+        return shard(name).filter(shard -> shard.storeId() == storeId).isPresent();
+    }
+
+    /** Reads the records again, and returns whether the shards have changed. */
+    boolean refresh() {
+        List<ShardInfo> before = shards;
+        shards = read();
+        return !shards.equals(before);
+    }
+
+    void notifyListeners() {
+        listeners.forEach(Runnable::run);
+    }
+}

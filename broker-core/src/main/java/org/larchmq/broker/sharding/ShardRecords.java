@@ -1,0 +1,66 @@
+package org.larchmq.broker.sharding;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.state.MetadataRecords;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.Utf8;
+
+/**
+ * The metadata records about shards.
+ * <pre>
+ * | key              | value                                                    |
+ * | cluster          | id 8 of the whole cluster: the first store id of main    |
+ * | shards/NAME      | a {@link ShardInfo}                                      |
+ * | retired/STORE_ID | the name of the shard whose store was removed or replaced |
+ * </pre>
+ */
+@NullMarked
+public final class ShardRecords {
+    static final String CLUSTER = "cluster";
+    private static final String SHARDS = "shards/";
+
+    private ShardRecords() {}
+
+    /** The recorded shards: main first, then by name. */
+    public static List<ShardInfo> shards(MetadataRecords records) {
+        return shards(records.under(SHARDS));
+    }
+
+    static List<ShardInfo> shards(Map<String, byte[]> records) {
+        return records.entrySet().stream()
+                .filter(record -> record.getKey().startsWith(SHARDS))
+                .map(Map.Entry::getValue)
+                .map(ShardRecords::decode)
+                .sorted(Comparator.comparing(shard -> !shard.name().equals(ShardInfo.MAIN)))
+                .toList();
+    }
+
+    public static boolean isRetired(MetadataRecords records, long storeId) {
+        return records.get(retiredKey(storeId)).length > 0;
+    }
+
+    private static ShardInfo decode(byte[] value) {
+        return ShardInfo.decode(new ByteReader(ByteBuffer.wrap(value)));
+    }
+
+    private static String key(String shard) {
+        return SHARDS + shard;
+    }
+
+    static Map<String, byte[]> put(ShardInfo shard) {
+        return Map.of(key(shard.name()), shard.encode(new ByteWriter(128)).toByteArray());
+    }
+
+    static Map<String, byte[]> retire(ShardInfo shard) {
+        return Map.of(key(shard.name()), new byte[0], retiredKey(shard.storeId()), Utf8.encode(shard.name()));
+    }
+
+    private static String retiredKey(long storeId) {
+        return "retired/" + Long.toHexString(storeId);
+    }
+}

@@ -1,0 +1,252 @@
+package org.larchmq.broker.sharding;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.state.MetadataRecords;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Admits, replaces and removes shards on main, and reports their progress. Confined to the shard's event loop. */
+@NullMarked
+public final class ShardRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardRegistry.class);
+
+    private final Foundation core;
+    private final MetadataRecords records;
+    private final ShardNetwork network;
+    private final ShardDirectory directory;
+    private final ClusterMetadata metadata;
+    private final MetadataPublisher publisher;
+    private final MainRecovery recovery;
+    /** Restored stores that claim a shard's name. */
+    private final Map<String, ShardInfo> applicants = new TreeMap<>();
+
+    private final Map<String, List<String>> differingSettings = new HashMap<>();
+    private boolean isDisowned;
+
+    ShardRegistry(
+            Foundation core,
+            ShardNetwork network,
+            ShardDirectory directory,
+            ShardCalls calls,
+            ClusterMetadata metadata) {
+        this.core = core;
+        this.records = core.state().metadata();
+        this.network = network;
+        this.directory = directory;
+        this.metadata = metadata;
+        this.publisher = new MetadataPublisher(core, directory.self(), calls);
+        this.recovery = new MainRecovery(core, network, calls, metadata);
+    }
+
+    /** The metadata version that a shard has committed; -1 until it has reported to this leader. */
+    public long committedVersion(String shard) {
+        return publisher.committedVersion(shard);
+    }
+
+    /** Adds a listener that runs when some {@link #committedVersion} has grown. */
+    public void onProgress(Runnable listener) {
+        publisher.onProgress(listener);
+    }
+
+    /** Waits until some shards have committed a version, and reports those that have not done so in time. */
+    public void awaitVersion(
+            long version, Collection<String> shards, long timeoutMillis, Consumer<List<String>> missing) {
+        publisher.awaitVersion(version, List.copyOf(shards), timeoutMillis, missing);
+    }
+
+    /** Like {@link #awaitVersion}, for the current version and all shards. */
+    public CompletableFuture<List<String>> awaitCopies(long timeoutMillis) {
+        CompletableFuture<List<String>> missing = new CompletableFuture<>();
+        awaitVersion(
+                metadata.version(),
+                directory.shards().stream().map(ShardInfo::name).toList(),
+                timeoutMillis,
+                missing::complete);
+        return missing;
+    }
+
+    public List<ShardStatus> status() {
+        List<ShardStatus> all = new ArrayList<>();
+        for (ShardInfo shard : directory.shards()) {
+            String name = shard.name();
+            boolean awaitsReplacement = name.equals(directory.self())
+                    ? isDisowned || shard.storeId() != directory.storeId()
+                    : applicant(name).isPresent();
+            all.add(new ShardStatus(
+                    shard,
+                    directory.leader(name),
+                    committedVersion(name),
+                    differingSettings.getOrDefault(name, List.of()),
+                    awaitsReplacement));
+        }
+        return all;
+    }
+
+    private Optional<ShardInfo> applicant(String name) {
+        return Optional.ofNullable(applicants.get(name))
+                .filter(shard -> network.leader(name, shard.storeId()).isPresent());
+    }
+
+    /** Removes a shard whatever it holds, and returns the new version. Its brokers stop when they learn of it. */
+    public long remove(String name) {
+        if (name.equals(ShardInfo.MAIN))
+            throw refusal("shard 'main' holds the metadata; it can be drained, but not removed");
+        ShardInfo shard = directory.shard(name).orElseThrow(() -> refusal("there is no shard '" + name + "'"));
+        long version = metadata.write(ShardRecords.retire(shard));
+        publisher.forget(name);
+        differingSettings.remove(name);
+        LOG.info("Shard '{}' is removed", name);
+        return version;
+    }
+
+    /**
+     * Accepts a restored store in place of a shard's previous one.
+     *
+     * @param force whether main is replaced although some shards cannot be asked for their metadata
+     */
+    public CompletableFuture<Void> replace(String name, boolean force) {
+        if (name.equals(ShardInfo.MAIN) && directory.isMain())
+            return recovery.takeOver(directory.storeId(), force).thenRun(() -> isDisowned = false);
+        metadata.checkChangeable();
+        ShardInfo next = applicant(name)
+                .orElseThrow(() -> refusal("no restored store of shard '" + name
+                        + "' has contacted main; start it with --shard " + name + " and --seed"));
+        Optional<ShardLeader> rival = directory.leader(name);
+        if (rival.isPresent()) {
+            throw refusal("the previous store of shard '" + name + "' is still running at "
+                    + rival.get().broker().clusterAddress() + "; stop its brokers first");
+        }
+        Map<String, byte[]> changes = new TreeMap<>();
+        directory.shard(name).map(ShardRecords::retire).ifPresent(changes::putAll);
+        changes.putAll(ShardRecords.put(next));
+        metadata.write(changes);
+        applicants.remove(name);
+        publisher.forget(name);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        core.cycle().whenCommitted(null, () -> done.complete(null));
+        return done;
+    }
+
+    /** Serves {@link ShardService#METADATA}. */
+    void handle(String from, byte[] bytes, Consumer<CallResult> reply) {
+        MetadataRequest request = MetadataRequest.decode(bytes);
+        if (request instanceof MetadataRequest.Poll poll) {
+            poll(poll, reply);
+        } else if (request instanceof MetadataRequest.Check check) {
+            boolean isTaken = directory.shard(from).isPresent();
+            if (!isTaken) checkAdmission(from, check.settings());
+            reply.accept(new CallResult.Answered(new byte[] {(byte) (isTaken ? 1 : 0)}));
+        } else {
+            reply.accept(MetadataCopy.full(records).toResult());
+        }
+    }
+
+    private void poll(MetadataRequest.Poll poll, Consumer<CallResult> reply) {
+        checkLineage(poll);
+        ShardInfo shard = poll.shard();
+        if (poll.mainStoreId() == directory.storeId() && poll.version() > metadata.version()) {
+            recovery.catchUpWith(shard);
+            reply.accept(new CallResult.Unavailable("shard 'main' is adopting newer metadata", true));
+            return;
+        }
+        boolean isRetired = ShardRecords.isRetired(records, shard.storeId());
+        if (!isRetired) register(poll);
+        boolean hasDiverged = poll.version() >= metadata.version() && poll.checksum() != records.checksum();
+        if (hasDiverged) metadata.writeAfter(poll.version(), Map.of());
+        if (isRetired) publisher.sendCopy(poll, reply);
+        else publisher.poll(poll, reply);
+    }
+
+    /** A shard takes metadata only from the main it knows, or from a store that has replaced that one. */
+    private void checkLineage(MetadataRequest.Poll poll) {
+        boolean isKnown = poll.version() == 0
+                || poll.mainStoreId() == directory.storeId()
+                || ShardRecords.isRetired(records, poll.mainStoreId());
+        if (isKnown && metadata.isOriginal()) return;
+        String problem = "the running shard 'main' is not the store that shard '"
+                + poll.shard().name()
+                + "' belongs to. Remedy: if main was restored or created anew, run 'larchmq shard replace main'";
+        if (!isDisowned) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
+        isDisowned = true;
+        throw refusal(problem);
+    }
+
+    private void register(MetadataRequest.Poll poll) {
+        ShardInfo shard = poll.shard();
+        String name = shard.name();
+        boolean isNew = !directory.isRegistered(name, shard.storeId());
+        if (isNew && poll.version() > 0) {
+            if (applicants.size() >= ShardInfo.MAX_BROKERS) applicants.clear();
+            applicants.put(name, shard);
+            throw refusal(
+                    "this store was restored, and the cluster does not use it yet. Remedy: run 'larchmq shard replace "
+                            + name + "'");
+        }
+        if (isNew) checkAdmission(name, poll.settings());
+        if (!directory.shards().containsAll(List.of(shard, directory.current())))
+            metadata.write(ShardRecords.put(shard));
+        if (isNew) LOG.info("Shard '{}' has joined the cluster", name);
+
+        List<String> differing = differences(poll.settings());
+        if (!differing.equals(differingSettings.put(name, differing)) && !differing.isEmpty()) {
+            LOG.warn(
+                    "LMQ533 The settings of shard '{}' differ from those of 'main', which has {}. Remedy: give all brokers the same settings",
+                    name,
+                    ownValues(differing));
+        }
+    }
+
+    private void checkAdmission(String name, Map<String, String> settings) {
+        metadata.checkChangeable();
+        core.journal().require(FeatureLevel.V2, "adding a shard");
+        if (directory.shard(name).isPresent()) {
+            throw refusal(
+                    "the cluster already has a shard '" + name
+                            + "'. Remedy: start this broker with an empty data directory, and either another --shard or no --bootstrap");
+        }
+        if (directory.shards().stream()
+                        .mapToInt(shard -> shard.brokers().size())
+                        .sum()
+                >= ShardInfo.MAX_BROKERS) {
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    "the cluster already has " + ShardInfo.MAX_BROKERS + " brokers, which is the limit");
+        }
+        List<String> differing = differences(settings);
+        if (!differing.isEmpty())
+            throw refusal("the settings of shard '" + name + "' differ from those of 'main'. Remedy: start it with "
+                    + ownValues(differing));
+    }
+
+    /** A setting that only one release knows must not prevent an upgrade. */
+    private List<String> differences(Map<String, String> other) {
+        return network.sharedSettings().entrySet().stream()
+                .filter(own -> !own.getValue().equals(other.getOrDefault(own.getKey(), own.getValue())))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private String ownValues(List<String> names) {
+        Map<String, String> own = network.sharedSettings();
+        return names.stream().map(name -> name + "=" + own.get(name)).collect(Collectors.joining(", "));
+    }
+
+    private static ProtocolException refusal(String reason) {
+        return new ProtocolException(ErrorCode.ILLEGAL_STATE, reason);
+    }
+}

@@ -1,0 +1,314 @@
+package org.larchmq.broker.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.journal.SettingEntry;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.store.catalog.DataDirectory;
+import org.larchmq.store.io.SimulatedClock;
+import org.larchmq.store.io.SimulatedDisk;
+
+class ShardingTest {
+    private final SimulatedClock clock = new SimulatedClock();
+    private final Random random = new Random(1);
+    private final SimulatedShardNetwork network = new SimulatedShardNetwork(random);
+    private final Map<String, SimulatedDisk> disks = new TreeMap<>();
+    private final Map<String, SimulatedBroker> brokers = new TreeMap<>();
+
+    @AfterEach
+    void noShardHasFailed() {
+        brokers.values().forEach(broker -> assertThat(broker.failure).isNull());
+    }
+
+    private void start(String... shards) {
+        for (String shard : shards) open(shard);
+        network.advance(1_000);
+    }
+
+    private void open(String shard) {
+        SimulatedDisk disk = disks.computeIfAbsent(shard, absent -> new SimulatedDisk(random.nextLong()));
+        var log = new SimulatedBroker.SmallLog(64 << 10, random);
+        brokers.put(
+                shard,
+                new SimulatedBroker(
+                        disk, clock, true, false, SimulatedBroker.SETTINGS, log, loop -> network.attach(shard, loop)));
+    }
+
+    private void crash(String shard) {
+        assertThat(brokers.remove(shard).failure).isNull();
+        network.detach(shard);
+        disks.put(shard, disks.get(shard).afterPowerLoss());
+    }
+
+    /** Restarts a shard, and returns a copy of its disk. */
+    private SimulatedDisk backUp(String shard) {
+        SimulatedDisk before = disks.get(shard);
+        crash(shard);
+        SimulatedDisk copy = before.afterPowerLoss();
+        start(shard);
+        return copy;
+    }
+
+    private Sharding on(String shard) {
+        return brokers.get(shard).shard.sharding();
+    }
+
+    private ShardState state(String shard) {
+        return brokers.get(shard).shard.state();
+    }
+
+    private void write(String key, int value) {
+        on("main").metadata().write(Map.of(key, new byte[] {(byte) value}));
+        network.advance(500);
+    }
+
+    private <T> T await(CompletableFuture<T> result) {
+        network.advance(1_000);
+        assertThat(result).isDone();
+        return result.join();
+    }
+
+    private CompletableFuture<Answer> set(String shard, String name, String value) {
+        return brokers.get(shard).shard.administrator().changes().set("queue://orders", name, value);
+    }
+
+    private void assertEqualCopies() {
+        byte[] original = ((CallResult.Answered)
+                        MetadataCopy.full(state("main").metadata()).toResult())
+                .payload();
+        for (String shard : brokers.keySet()) {
+            assertThat(((CallResult.Answered)
+                                    MetadataCopy.full(state(shard).metadata()).toResult())
+                            .payload())
+                    .as(shard)
+                    .isEqualTo(original);
+        }
+    }
+
+    @Test
+    void usersAndSettingsSurviveARestartWithoutMain() {
+        start("main");
+        await(set("main", "ordering", "none"));
+        assertThat(on("main").metadata().version()).isZero();
+        start("b");
+        brokers.get("main").journal().append(new SettingEntry.AccessChanged("rules/user/ann", "ann"));
+        brokers.get("main").journal().append(new SettingEntry.AccessChanged("created/ann", "local"));
+        assertThat(await(on("main").registry().awaitCopies(500))).isEmpty();
+
+        crash("main");
+        crash("b");
+        start("b");
+
+        assertThat(state("b").settings().values()).isEqualTo(Map.of("queue://orders", Map.of("ordering", "none")));
+        assertThat(state("b").settings().access().under("")).containsOnlyKeys("rules/user/ann");
+        assertThat(on("b").directory().shards()).extracting(ShardInfo::name).containsExactly("main", "b");
+        assertThatThrownBy(() -> await(set("b", "ordering", "key"))).hasMessageContaining("changed on shard 'main'");
+    }
+
+    @Test
+    void copiedSettingsPauseAndResumeDelivery() {
+        start("main", "b");
+        await(set("main", "paused", "true"));
+        SimulatedClient client = brokers.get("b").connect();
+        List<Object> delivered = new ArrayList<>();
+        client.onDelivery = delivered::add;
+        client.send(client.queue("orders"), SimulatedClient.message(7, 0, new byte[1], true, 4, 0), code -> {});
+        client.consume(1, DestinationKind.QUEUE, "orders", "", 1, reply -> {});
+        network.advance(500);
+        assertThat(delivered).isEmpty();
+
+        await(set("main", "paused", "false"));
+
+        assertThat(delivered).hasSize(1);
+    }
+
+    @Test
+    void uncommittedVersionsAreNeitherCopiedNorReported() {
+        start("main", "b", "c");
+        brokers.get("main").holdFlushes();
+        on("main").metadata().write(Map.of("x", new byte[300_000]));
+        network.advance(500);
+        assertThat(on("b").metadata().get("x")).isNull();
+
+        brokers.get("b").holdFlushes();
+        brokers.get("main").releaseFlushes();
+
+        assertThat(await(on("main").registry().awaitCopies(500))).containsExactly("b");
+    }
+
+    @Test
+    void aTwinAndAShardWithOtherSettingsAreRejected() {
+        network.settings.put("main", Map.of("limits.maxMessage", "1"));
+        network.settings.put("c", Map.of("limits.maxMessage", "2"));
+        start("main", "b", "c");
+        crash("b");
+        disks.remove("b");
+        network.changeStoreId("b");
+        start("b");
+
+        assertThat(network.rejections.get("b")).contains("already has a shard 'b'");
+        assertThat(network.rejections.get("c")).contains("limits.maxMessage=1");
+    }
+
+    @Test
+    void aRemovedShardLearnsOfItAndCannotCall() {
+        start("main", "b");
+        on("main")
+                .calls()
+                .serve(ShardService.PROXY, (from, request, reply) -> reply.accept(new CallResult.Answered(request)));
+        assertThat(call("b", "main")).isInstanceOf(CallResult.Answered.class);
+        crash("b");
+        on("main").registry().remove("b");
+        start("b");
+
+        assertThat(ShardRecords.isRetired(
+                        state("b").metadata(), on("b").directory().storeId()))
+                .isTrue();
+        assertThat(call("b", "main")).isInstanceOf(CallResult.Unavailable.class);
+        assertThat(on("main").directory().isSharded()).isFalse();
+    }
+
+    private CallResult call(String from, String to) {
+        CompletableFuture<CallResult> result = new CompletableFuture<>();
+        on(from).calls().call(to, ShardService.PROXY, new byte[1], result::complete);
+        return await(result);
+    }
+
+    @Test
+    void aRestoredMainAdoptsTheNewestCopyBeforeItChangesAnything() {
+        start("main", "b", "c");
+        SimulatedDisk backup = backUp("main");
+        network.isolate("b");
+        write("x", 1);
+        crash("main");
+        crash("c");
+        network.heal();
+        disks.put("main", backup);
+        network.changeStoreId("main");
+        start("main");
+        assertThatThrownBy(() -> write("x", 2)).hasMessageContaining("larchmq shard replace main");
+        assertThatThrownBy(() -> await(on("main").registry().replace("main", false)))
+                .hasMessageContaining("newer metadata: c");
+
+        start("c");
+        await(on("main").registry().replace("main", false));
+        write("y", 2);
+
+        assertThat(on("b").metadata().get("x")).containsExactly(1);
+        assertEqualCopies();
+    }
+
+    @Test
+    void anEmptyMainOverwritesNothingAndCanTakeOver() {
+        start("main", "b");
+        write("x", 1);
+        crash("main");
+        disks.remove("main");
+        network.changeStoreId("main");
+        start("main");
+        for (int i = 0; i < 5; i++) write("x", 9);
+        assertThat(on("main").registry().status().get(0).awaitsReplacement()).isTrue();
+
+        await(on("main").registry().replace("main", false));
+
+        assertThat(on("b").metadata().get("x")).containsExactly(1);
+        assertEqualCopies();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void copiesConvergeAfterMainWasRolledBack(int changesSince) {
+        start("main", "b");
+        SimulatedDisk snapshot = backUp("main");
+        write("x", 1);
+        crash("main");
+        disks.put("main", snapshot);
+        network.isolate("b");
+        start("main");
+        for (int i = 0; i < changesSince; i++) write("y", i);
+        network.heal();
+        network.advance(4_000);
+
+        assertThat(on("main").metadata().get(changesSince == 0 ? "x" : "y")).isNotNull();
+        assertEqualCopies();
+    }
+
+    @Test
+    void aRestoredShardIsUsedOnceAnOperatorAcceptsIt() {
+        start("main", "b");
+        crash("b");
+        network.changeStoreId("b");
+        start("b");
+        assertThat(on("main").directory().leader("b")).isEmpty();
+        assertThat(on("main").registry().status().get(1).awaitsReplacement()).isTrue();
+
+        await(on("main").registry().replace("b", false));
+
+        assertThat(on("main").directory().leader("b")).isPresent();
+        assertEqualCopies();
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Boolean.getBoolean("soak") ? 300 : 4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void versionsArriveWholeUnderCrashesAndPartitions(long seed) {
+        random.setSeed(seed);
+        start("main", "b", "c");
+        network.maxDelayMillis = 30;
+        network.lossRate = 0.05;
+        for (int step = 0; step < 150; step++) {
+            String shard = List.of("main", "b", "c").get(random.nextInt(3));
+            switch (random.nextInt(10)) {
+                case 0 -> {
+                    long reported = on("main").registry().committedVersion(shard);
+                    crash(shard);
+                    if (random.nextBoolean()) dropCheckpoint(disks.get(shard));
+                    open(shard);
+                    assertThat(on(shard).metadata().version()).isGreaterThanOrEqualTo(reported);
+                }
+                case 1 -> network.isolate(shard);
+                case 2, 3 -> network.heal();
+                case 4 -> set("main", "redelivery.maxDeliveries", "" + (1 + step));
+                default -> {
+                    byte[] value = new byte[random.nextInt(4) * random.nextInt(2_000)];
+                    on("main").metadata().write(Map.of("left", value, "right", value));
+                }
+            }
+            if (random.nextBoolean()) network.advance(random.nextInt(400));
+            assertThat(on(shard).metadata().get("left"))
+                    .isEqualTo(on(shard).metadata().get("right"));
+            assertThat(on(shard).metadata().version())
+                    .isLessThanOrEqualTo(on("main").metadata().version());
+        }
+        network.lossRate = 0;
+        network.heal();
+        network.advance(6_000);
+        assertEqualCopies();
+    }
+
+    private static void dropCheckpoint(SimulatedDisk disk) {
+        List.copyOf(disk.paths()).stream()
+                .filter(path -> path.startsWith(DataDirectory.CATALOG + "/"))
+                .forEach(disk::delete);
+    }
+}
