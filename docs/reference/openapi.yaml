@@ -3568,6 +3568,7 @@ components:
       - deadLettered
       - expired
       - dropped
+      - duplicates
       properties:
         in:
           type: integer
@@ -3588,6 +3589,9 @@ components:
           type: integer
           format: int64
         dropped:
+          type: integer
+          format: int64
+        duplicates:
           type: integer
           format: int64
     DeadGroup:

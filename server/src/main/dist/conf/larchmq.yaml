@@ -135,6 +135,10 @@ store:
   ## bytes of heap for each. auto: one per 40 bytes of heap, at most 50 million.
   # retentionMaxMessages: auto
 
+  ## Maximum number of deduplication IDs of all destinations; the largest windows are trimmed first.
+  ## Each takes 28 to 56 bytes of heap. auto: one per 512 bytes of heap, at most 10 million.
+  # deduplicationMaxIds: auto
+
 limits:
   ## Maximum encoded message size, including headers and properties. Large bodies are streamed in
   ## chunks and never held in broker memory as a whole.

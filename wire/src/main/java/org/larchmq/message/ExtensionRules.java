@@ -28,7 +28,6 @@ public final class ExtensionRules {
     /** The Artemis name of {@link #DELIVER_AT}. */
     public static final String ARTEMIS_DELIVER_AT = "_AMQ_SCHED_DELIVERY";
 
-    private static final String DEDUPLICATION_ID = "JMS_LARCH_DEDUP_ID";
     private static final int MAX_BYTES = 256;
     private static final int MAX_KEYS = 16;
 
@@ -43,9 +42,7 @@ public final class ExtensionRules {
             case KEYS -> checkKeys(value);
             case DELIVER_AT, ARTEMIS_DELIVER_AT -> deliverAtMillis(name, value);
             case "AMQ_SCHEDULED_DELAY", "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> checkNotScheduled(name, value);
-            case DEDUPLICATION_ID ->
-                throw ProtocolException.malformed(
-                        name + " is not supported yet; let the consumer deduplicate messages");
+            case DeduplicationId.PROPERTY -> checkId(name, value.toString());
             case MESSAGE, SESSION ->
                 throw ProtocolException.malformed("property " + name + " is reserved and cannot be set");
             default -> {} // also what the provider sets on delivery, because applications copy it
@@ -56,6 +53,11 @@ public final class ExtensionRules {
     private static void checkNotScheduled(String name, Object value) {
         if (value.toString().matches("0?")) return;
         throw ProtocolException.malformed(name + " is not supported; use setDeliveryDelay or " + DELIVER_AT);
+    }
+
+    private static void checkId(String name, String id) {
+        if (id.isEmpty()) throw ProtocolException.malformed(name + " is empty; set a unique value, or omit it");
+        checkLength(name, id);
     }
 
     private static void checkText(String name, Object value) {

@@ -76,6 +76,9 @@ public final class MessageLayout {
     /** See {@link OptionalHeaders}. */
     public static final int HAS_OPAQUE = 16, HAS_FOREIGN_ID = 32;
 
+    /** A presence bit without a field: the foreign id is also the {@link DeduplicationId}. */
+    public static final int FOREIGN_ID_IS_UNIQUE = 64;
+
     public static final int BODY_NONE = 0;
     public static final int BODY_TEXT = 1;
     public static final int BODY_BYTES = 2;

@@ -9,6 +9,7 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -17,6 +18,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
@@ -37,6 +39,11 @@ public final class SessionGuard {
     private static final int REFUSALS_PER_PAUSE = 10;
 
     private static final String RAISE = "raise the quota with `larchmq user set`";
+
+    private static final Answer.Refused NO_DEDUPLICATION = new Answer.Refused(
+            ErrorCode.LIMIT_REACHED,
+            DeduplicationId.PROPERTY
+                    + " needs feature level 2; upgrade all brokers, then run 'larchmq cluster upgrade'");
 
     private final Guard room;
     private final Foundation shard;
@@ -286,6 +293,8 @@ public final class SessionGuard {
                 renew();
             if (timeToLiveMillis != DestinationSettings.NO_LIMIT && message.expirationMillis() == 0)
                 setExpiration(message);
+            if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
+                return NO_DEDUPLICATION;
             return isFree ? null : check(message);
         }
 

@@ -9,6 +9,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfDecided;
 import org.larchmq.broker.journal.HalfEntry.HalfOutcome;
 import org.larchmq.broker.journal.HalfEntry.HalfPlace;
 import org.larchmq.broker.schedule.DelayedDelivery;
+import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.state.ShardState;
@@ -18,24 +19,33 @@ final class Deciding {
     private final Foundation shard;
     private final HalfMessages halves;
     private final DelayedDelivery delayed;
+    private final Deduplicator deduplicator;
     private final RedeliveryRules redeliveryRules;
 
-    Deciding(Foundation shard, DelayedDelivery delayed, RedeliveryRules redeliveryRules) {
+    Deciding(Foundation shard, DelayedDelivery delayed, RedeliveryRules redeliveryRules, Deduplicator deduplicator) {
         this.shard = shard;
         this.halves = shard.state().halves();
         this.delayed = delayed;
+        this.deduplicator = deduplicator;
         this.redeliveryRules = redeliveryRules;
     }
 
     /** Decides a half that waits. One that is not whole was never confirmed, and is rolled back whatever is asked. */
     void decide(Half half, HalfOutcome asked, DecidedBy by) {
         HalfOutcome outcome = halves.isWhole(half) ? asked : HalfOutcome.ROLLED_BACK;
+        Deduplicator.Verdict verdict =
+                outcome == HalfOutcome.COMMITTED ? deduplicator.judge(half) : Deduplicator.Verdict.NO_IDS;
         List<HalfPlace> places = outcome == HalfOutcome.ROLLED_BACK
                 ? List.of()
-                : halves.placesOf(half, id -> outcome == HalfOutcome.COMMITTED ? id : deadLetterQueueOf(id));
+                : halves.placesOf(
+                        half,
+                        id -> outcome == HalfOutcome.COMMITTED ? id : deadLetterQueueOf(id),
+                        verdict.duplicates());
         Decision decision =
                 new Decision(half.owner(), outcome, by, shard.clock().currentTimeMillis());
-        shard.journal().appendAccepted(new HalfDecided(half.producerId(), half.sequence(), decision, places));
+        shard.journal()
+                .appendAccepted(
+                        new HalfDecided(half.producerId(), half.sequence(), decision, places, verdict.accepted()));
         for (HalfPlace place : places) {
             if (place.isInQueue()) continue;
             delayed.start();

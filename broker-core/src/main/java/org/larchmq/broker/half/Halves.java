@@ -18,6 +18,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Admission;
+import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.send.LimitWithReserve;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -69,13 +70,14 @@ public final class Halves {
             HalfSettings settings,
             Admission admission,
             DelayedDelivery delayed,
-            RedeliveryRules redeliveryRules) {
+            RedeliveryRules redeliveryRules,
+            Deduplicator deduplicator) {
         this.shard = shard;
         this.halves = shard.state().halves();
         this.settings = settings;
         this.limit = new LimitWithReserve(settings.max());
         this.admission = admission;
-        this.deciding = new Deciding(shard, delayed, redeliveryRules);
+        this.deciding = new Deciding(shard, delayed, redeliveryRules, deduplicator);
         this.checkBack = new CheckBack(shard, settings, listeners, deciding, openSessions::contains);
     }
 

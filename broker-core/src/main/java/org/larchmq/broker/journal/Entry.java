@@ -20,6 +20,7 @@ public sealed interface Entry
                 ScheduleEntry,
                 HalfEntry,
                 OutcomeEntry,
+                DeduplicationEntry,
                 RetentionEntry,
                 ShardEntry,
                 SettingEntry {

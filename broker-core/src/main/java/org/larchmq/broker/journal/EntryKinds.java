@@ -30,6 +30,7 @@ public final class EntryKinds {
                         ScheduleEntry.KINDS,
                         HalfEntry.KINDS,
                         OutcomeEntry.KINDS,
+                        DeduplicationEntry.KINDS,
                         RetentionEntry.KINDS,
                         ShardEntry.KINDS,
                         SettingEntry.KINDS)

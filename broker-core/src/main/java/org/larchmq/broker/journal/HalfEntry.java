@@ -25,7 +25,9 @@ public sealed interface HalfEntry extends Entry {
             "HALF_DECIDED",
             "producerId 8, sequence 8, owner 8 (hash of group and user), outcome 1, by 1, at 8; messages 4, per"
                     + " message: destinationId 4, priority 1, queueOffset 8 (-1 when its delivery time had not come),"
-                    + " physicalOffset 8, entryBytes 4, tagHash 4; none of one that is rolled back",
+                    + " physicalOffset 8, entryBytes 4, tagHash 4; none of one that is rolled back."
+                    + " At feature level 2 a duplicate has destinationId 0, and deduplication ids may follow: ids 4,"
+                    + " per id: destinationId 4, fingerprint 16",
             HalfDecided::decode);
 
     List<EntryKind> KINDS = List.of(HALF_STORED, HALF_CHECKED, HALF_DECIDED);
@@ -143,12 +145,19 @@ public sealed interface HalfEntry extends Entry {
      * A half is decided, for ever.
      *
      * @param places where its messages go, in their order; empty when it is rolled back
+     * @param ids    what enters the deduplication windows
      */
-    record HalfDecided(long producerId, long sequence, Decision decision, List<HalfPlace> places) implements HalfEntry {
+    record HalfDecided(
+            long producerId, long sequence, Decision decision, List<HalfPlace> places, List<DestinationFingerprint> ids)
+            implements HalfEntry {
         private static final int PLACE_BYTES = 29;
 
         public HalfDecided {
             places = List.copyOf(places);
+        }
+
+        public HalfDecided(long producerId, long sequence, Decision decision, List<HalfPlace> places) {
+            this(producerId, sequence, decision, places, List.of());
         }
 
         @Override
@@ -167,6 +176,7 @@ public sealed interface HalfEntry extends Entry {
                 out.putInt(place.destinationId).putByte(place.priority).putLong(place.queueOffset);
                 out.putLong(place.physicalOffset).putInt(place.entryBytes).putInt(place.tagHash);
             }
+            if (!ids.isEmpty()) DestinationFingerprint.encode(ids, out);
         }
 
         static HalfDecided decode(ByteReader in) {
@@ -184,7 +194,12 @@ public sealed interface HalfEntry extends Entry {
                 places[i] =
                         new HalfPlace(in.getInt(), in.getByte(), in.getLong(), in.getLong(), in.getInt(), in.getInt());
             }
-            return new HalfDecided(producerId, sequence, decision, List.of(places));
+            return new HalfDecided(
+                    producerId,
+                    sequence,
+                    decision,
+                    List.of(places),
+                    in.remaining() == 0 ? List.of() : DestinationFingerprint.decode(in));
         }
     }
 

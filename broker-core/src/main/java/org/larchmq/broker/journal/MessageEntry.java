@@ -26,7 +26,8 @@ public sealed interface MessageEntry extends Entry {
                     + " publisher name (client id of the sender, or a name of its connection that begins with a zero"
                     + " byte; there when a subscription of the topic leaves out what its own client publishes, and in"
                     + " transactions); with flag 64 (feature level 2) its fan-out to wildcard patterns: length 2, topic name, "
-                    + FirstOffset.LIST + "; message",
+                    + FirstOffset.LIST
+                    + "; message. With flag 128 (feature level 2) its deduplication id is remembered",
             MessageStored::decode);
     EntryKind LARGE_PART =
             new EntryKind(18, "LARGE_PART", "bytes of the body of a large message, see below", LargePart::decode);
@@ -67,6 +68,8 @@ public sealed interface MessageEntry extends Entry {
         private boolean isVolatile;
         private String publisher;
         private FanOut fanOut;
+        private boolean isDeduplicated;
+        private Fingerprint fingerprint;
         private MessageRef message;
 
         /**
@@ -91,6 +94,7 @@ public sealed interface MessageEntry extends Entry {
             this.isVolatile = isVolatile;
             this.publisher = publisher;
             this.fanOut = null;
+            this.isDeduplicated = false;
             this.message = message;
             return this;
         }
@@ -99,6 +103,19 @@ public sealed interface MessageEntry extends Entry {
         public MessageStored withFanOut(FanOut patterns) {
             fanOut = patterns;
             return this;
+        }
+
+        /** Has the message's deduplication id remembered, after {@link #set}; null for none. */
+        public MessageStored withFingerprint(Fingerprint id) {
+            isDeduplicated = id != null;
+            fingerprint = id;
+            return this;
+        }
+
+        /** The id to remember; null for none. The log has only a flag, so a decoded entry computes it from the message. */
+        public Fingerprint fingerprint(Fingerprint.Hasher hasher) {
+            if (!isDeduplicated) return null;
+            return fingerprint != null ? fingerprint : hasher.of(message);
         }
 
         public FanOut fanOut() {
@@ -141,12 +158,15 @@ public sealed interface MessageEntry extends Entry {
 
         @Override
         public void encode(ByteWriter out) {
+            int at = out.size();
             StoredPayload.encode(out, destinationId, isVolatile, publisher, fanOut, transactionId, queueOffset);
+            if (isDeduplicated) StoredPayload.markDeduplicated(out, at);
         }
 
         static MessageStored decode(ByteReader in) {
+            int at = in.position();
             StoredPayload read = StoredPayload.decode(in);
-            return new MessageStored()
+            MessageStored stored = new MessageStored()
                     .set(
                             read.destinationId(),
                             read.transactionId(),
@@ -155,6 +175,8 @@ public sealed interface MessageEntry extends Entry {
                             read.publisher(),
                             read.message())
                     .withFanOut(read.fanOut());
+            stored.isDeduplicated = StoredPayload.isDeduplicated(in.buffer(), at);
+            return stored;
         }
     }
 

@@ -42,6 +42,7 @@ public record StoredPayload(
     private static final int FLAG_OUTLIVES_EXPIRATION = 16;
     private static final int FLAG_FIRST_OFFSET = 32;
     private static final int FLAG_FAN_OUT = 64;
+    private static final int FLAG_DEDUPLICATED = 128;
     private static final int FLAGS_AT = 4;
     /** Bytes before the message, or before its publisher, half, detour and firstOffset. */
     private static final int MESSAGE_AT = 21;
@@ -59,6 +60,15 @@ public record StoredPayload(
         out.putInt(destinationId).putByte(flags).putLong(transactionId).putLong(place);
         if (publisher != null) out.putShortString(publisher);
         if (fanOut != null) fanOut.encode(out);
+    }
+
+    /** Marks the MESSAGE_STORED payload that begins at {@code at}: its message's id enters the deduplication window. */
+    static void markDeduplicated(ByteWriter out, int at) {
+        out.patchByte(at + FLAGS_AT, out.array()[at + FLAGS_AT] | FLAG_DEDUPLICATED);
+    }
+
+    static boolean isDeduplicated(ByteBuffer payload, int at) {
+        return (payload.get(at + FLAGS_AT) & FLAG_DEDUPLICATED) != 0;
     }
 
     /** Writes all but the message. */

@@ -90,7 +90,8 @@ public final class Listings {
                 of.applyAsLong(Event.REDELIVERED),
                 of.applyAsLong(Event.DEAD_LETTERED),
                 of.applyAsLong(Event.EXPIRED),
-                of.applyAsLong(Event.DROPPED));
+                of.applyAsLong(Event.DROPPED),
+                of.applyAsLong(Event.DUPLICATE));
     }
 
     // ---- destinations

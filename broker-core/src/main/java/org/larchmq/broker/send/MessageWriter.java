@@ -3,6 +3,7 @@ package org.larchmq.broker.send;
 import java.util.List;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
@@ -19,13 +20,15 @@ public final class MessageWriter {
     private final ShardState state;
     private final Journal journal;
     private final Dispatcher dispatcher;
+    private final Deduplicator deduplicator;
     /** Used again for every message: what it says is needed until it is appended. */
     private final MessageStored stored = new MessageStored();
 
-    public MessageWriter(ShardState state, Journal journal, Dispatcher dispatcher) {
+    public MessageWriter(ShardState state, Journal journal, Dispatcher dispatcher, Deduplicator deduplicator) {
         this.state = state;
         this.journal = journal;
         this.dispatcher = dispatcher;
+        this.deduplicator = deduplicator;
     }
 
     /**
@@ -36,24 +39,55 @@ public final class MessageWriter {
         return message.deliveryTimeMillis() > 0;
     }
 
+    /** The message's deduplication id; null if it is not to be deduplicated. */
+    Fingerprint idOf(Destination destination, MessageRef message) {
+        return deduplicator.idOf(destination, message);
+    }
+
+    /** Stores a message, delayed or not, unless its id is in the destination's window. */
+    void storeOnce(Client client, Destination destination, MessageRef message, Fingerprint id) {
+        if (!deduplicator.admit(destination, id, message)) logSequenceOnly(client, message);
+        else if (isDelayed(message)) storeDelayed(client, destination, message, id);
+        else store(client, destination, message, id);
+    }
+
+    /** Excludes the duplicates of a transaction or branch. Call it right before appending the commit entry. */
+    public void dropDuplicates(long transactionId) {
+        deduplicator.dropDuplicates(transactionId);
+    }
+
+    /** If a crash lost a message but kept its id, the resend would be dropped. */
+    private static boolean isVolatile(MessageRef message, Fingerprint id) {
+        return id == null && !message.isPersistent();
+    }
+
     /** Stores a message at the end of its queue or topic. */
     void store(Client client, Destination destination, MessageRef message) {
+        store(client, destination, message, null);
+    }
+
+    private void store(Client client, Destination destination, MessageRef message, Fingerprint id) {
         int priority = message.priority();
         long queueOffset = state.nextQueueOffset(destination.id(), priority);
         boolean hasNoLocal = destination.hasNoLocalSubscriptions()
                 || state.patterns().anyMatching(destination, Destination::hasNoLocalSubscriptions);
         String publisher = hasNoLocal ? client.publisher() : null;
-        stored.set(destination.id(), 0, queueOffset, !message.isPersistent(), publisher, message);
+        stored.set(destination.id(), 0, queueOffset, isVolatile(message, id), publisher, message)
+                .withFingerprint(id);
         append(client, stored.withFanOut(state.patterns().fanOut(destination, priority)));
         reserveDelivery(destination, priority);
     }
 
     /** Logs only the id of a message that nobody wants, and that only if its producer may send it again. */
     void discard(Client client, Destination topic, MessageRef message) {
-        long producerId = message.producerId();
-        if (message.isTracked()) appendFor(client, producerId, new MessageUnwanted(producerId, message.sequence()));
+        logSequenceOnly(client, message);
         topic.count(Traffic.Event.IN, 1);
         dispatcher.tracer().record(TraceEvent.Type.DROPPED, topic, message, "no subscription selects it");
+    }
+
+    private void logSequenceOnly(Client client, MessageRef message) {
+        long producerId = message.producerId();
+        if (message.isTracked()) appendFor(client, producerId, new MessageUnwanted(producerId, message.sequence()));
     }
 
     /** Traces a message that is accepted without a log entry. */
@@ -69,8 +103,13 @@ public final class MessageWriter {
 
     /** Stores a message that becomes visible at its delivery time. */
     void storeDelayed(Client client, Destination destination, MessageRef message) {
+        storeDelayed(client, destination, message, null);
+    }
+
+    private void storeDelayed(Client client, Destination destination, MessageRef message, Fingerprint id) {
         String publisher = publisherLater(client, destination);
-        stored.set(destination.id(), 0, MessageEntry.DELAYED, !message.isPersistent(), publisher, message);
+        stored.set(destination.id(), 0, MessageEntry.DELAYED, isVolatile(message, id), publisher, message)
+                .withFingerprint(id);
         append(client, stored.withFanOut(state.patterns().deferredFanOut(destination)));
     }
 
@@ -99,7 +138,9 @@ public final class MessageWriter {
         client.countSent();
         long place = isDelayed(message) ? MessageEntry.DELAYED : MessageEntry.IN_TRANSACTION;
         Destination target = state.destination(destination);
-        stored.set(destination, transactionId, place, !message.isPersistent(), publisherLater(client, target), message);
+        Fingerprint id = idOf(target, message);
+        stored.set(destination, transactionId, place, isVolatile(message, id), publisherLater(client, target), message)
+                .withFingerprint(id);
         append(stored.withFanOut(state.patterns().deferredFanOut(target)));
     }
 

@@ -2,6 +2,7 @@ package org.larchmq.broker.send;
 
 import java.nio.ByteBuffer;
 import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -51,6 +52,11 @@ public final class SessionSends {
         Destination destination = admission.admit(destinations, output, sendSequence, number, message);
         if (destination == null) return;
         client.countSent();
+        Fingerprint id = writer.idOf(destination, message);
+        if (id != null) {
+            sendOnce(sendSequence, destination, message, id);
+            return;
+        }
         boolean persistent = message.isPersistent();
         boolean delayed = writer.isDelayed(message);
         boolean survives = persistent && (delayed || message.isLarge() || state.isLogged(destination));
@@ -74,6 +80,19 @@ public final class SessionSends {
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
+        cycle.schedule();
+    }
+
+    /** A duplicate also waits for the commit: its original may not be durable yet. */
+    private void sendOnce(long sendSequence, Destination destination, MessageRef message, Fingerprint id) {
+        if (!admission.hasRoom()) {
+            output.refused(sendSequence, ErrorCode.DISK_FULL, Admission.DISK_FULL);
+            return;
+        }
+        writer.storeOnce(client, destination, message, id);
+        if (writer.isDelayed(message)) sends.delayed.start();
+        sends.timings.sent(cycle, output);
+        cycle.confirmWhenCommitted(output, sendSequence);
         cycle.schedule();
     }
 
@@ -152,7 +171,9 @@ public final class SessionSends {
     private boolean mayHaveBeenDelivered(long sentSince, int number, MessageRef message) {
         if (sentSince >= sends.runBegan || writer.isDelayed(message)) return false;
         Destination destination = state.destination(number);
-        return destination != null && !(message.isPersistent() && state.isLogged(destination));
+        return destination != null
+                && !(message.isPersistent() && state.isLogged(destination))
+                && writer.idOf(destination, message) == null;
     }
 
     // ---- large messages

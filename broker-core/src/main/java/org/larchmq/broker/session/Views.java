@@ -35,7 +35,20 @@ public interface Views {
 
     /** Messages since this broker began to serve. */
     record Counts(
-            long in, long out, long acknowledged, long redelivered, long deadLettered, long expired, long dropped) {}
+            long in,
+            long out,
+            long acknowledged,
+            long redelivered,
+            long deadLettered,
+            long expired,
+            long dropped,
+            long duplicates) {
+        /** Without duplicates. */
+        public Counts(
+                long in, long out, long acknowledged, long redelivered, long deadLettered, long expired, long dropped) {
+            this(in, out, acknowledged, redelivered, deadLettered, expired, dropped, 0);
+        }
+    }
 
     /**
      * A topic shows the highest unsettled, ready and unacknowledged counts among its subscriptions.

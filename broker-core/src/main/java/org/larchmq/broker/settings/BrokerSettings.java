@@ -291,6 +291,7 @@ public record BrokerSettings(
      * @param checkpointLogBytes       log written since the last checkpoint that asks for one at once
      * @param scrubRateBytes           per second: rate at which the store is read for damage after a start; 0 for never
      * @param retention bounds of the retained messages of all destinations
+     * @param deduplicationMaxIds bound of the deduplication windows of all destinations
      */
     public record Store(
             Flush flush,
@@ -301,7 +302,8 @@ public record BrokerSettings(
             int checkpointIntervalMillis,
             long checkpointLogBytes,
             long scrubRateBytes,
-            RetentionLimits retention) {
+            RetentionLimits retention,
+            long deduplicationMaxIds) {
         public static final Store DEFAULT = new Store(Flush.SYNC, 100, 0, 32 << 20, 0, 10_000, 128L << 20, 128L << 20);
 
         public Store {
@@ -310,6 +312,7 @@ public record BrokerSettings(
             if (segmentSizeBytes != 0) inRange("store.segmentSize", segmentSizeBytes, 1 << 20, 1L << 30);
             if (segmentSizeBytes % Long.BYTES != 0)
                 throw new IllegalArgumentException("store.segmentSize must be a multiple of 8, is " + segmentSizeBytes);
+            inRange("store.deduplicationMaxIds", deduplicationMaxIds, 1_000, 100_000_000);
             inRange("store.tailMemory", tailMemoryBytes, 1 << 20, 1 << 30);
             inRange("store.reserved", reservedBytes, 0, 1L << 50);
             inRange("store.checkpointInterval", checkpointIntervalMillis, 10, 3_600_000);
@@ -317,7 +320,7 @@ public record BrokerSettings(
             if (scrubRateBytes != 0) inRange("store.scrubRate", scrubRateBytes, 1 << 20, 1L << 40);
         }
 
-        /** With automatic retention limits. */
+        /** With automatic limits for retention and deduplication. */
         public Store(
                 Flush flush,
                 int flushIntervalMillis,
@@ -336,7 +339,8 @@ public record BrokerSettings(
                     checkpointIntervalMillis,
                     checkpointLogBytes,
                     scrubRateBytes,
-                    RetentionLimits.DEFAULT);
+                    RetentionLimits.DEFAULT,
+                    Math.min(10_000_000, Runtime.getRuntime().maxMemory() / 512));
         }
 
         public Store with(Flush changed) {
@@ -349,7 +353,8 @@ public record BrokerSettings(
                     checkpointIntervalMillis,
                     checkpointLogBytes,
                     scrubRateBytes,
-                    retention);
+                    retention,
+                    deduplicationMaxIds);
         }
 
         public Store with(RetentionLimits changed) {
@@ -362,6 +367,21 @@ public record BrokerSettings(
                     checkpointIntervalMillis,
                     checkpointLogBytes,
                     scrubRateBytes,
+                    changed,
+                    deduplicationMaxIds);
+        }
+
+        public Store withDeduplicationMaxIds(long changed) {
+            return new Store(
+                    flush,
+                    flushIntervalMillis,
+                    segmentSizeBytes,
+                    tailMemoryBytes,
+                    reservedBytes,
+                    checkpointIntervalMillis,
+                    checkpointLogBytes,
+                    scrubRateBytes,
+                    retention,
                     changed);
         }
     }

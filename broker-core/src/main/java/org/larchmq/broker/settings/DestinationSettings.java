@@ -132,6 +132,13 @@ public final class DestinationSettings {
             "Maximum size of the messages kept for replay, for example 10GiB. Retention is off if both settings are none.",
             text -> text.equals("none") ? NO_LIMIT : positive(Units.sizeBytes(text))));
 
+    public static final DestinationSetting<Integer> DEDUPLICATION_WINDOW = add(new DestinationSetting<>(
+            "deduplication.window",
+            "100000",
+            "How many of the latest deduplication IDs are remembered; 0 turns deduplication off.",
+            text -> wholeNumber(text, 0, 10_000_000),
+            String::valueOf));
+
     public static final DestinationSetting<Boolean> TRACE = add(new DestinationSetting<>(
             "trace", "off", "on: record what happens to each message, for `larchmq message trace`.", TextValues::bool));
 

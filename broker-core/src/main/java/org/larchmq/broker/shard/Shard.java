@@ -31,6 +31,7 @@ import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
@@ -43,6 +44,7 @@ import org.larchmq.broker.schedule.ForwardedExpiry;
 import org.larchmq.broker.schedule.RedeliveryTimer;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Admission;
+import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.send.MessageWriter;
 import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.session.BrokerDoor;
@@ -211,7 +213,9 @@ public final class Shard {
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
-        MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher);
+        Deduplicator deduplicator = new Deduplicator(
+                core, destinationPolicy, dispatcher.tracer(), settings.store().deduplicationMaxIds());
+        MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
@@ -225,7 +229,7 @@ public final class Shard {
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 transactions,
                 new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed)),
-                new Halves(core, settings.transactional(), admission, delayed, redeliveryRules),
+                new Halves(core, settings.transactional(), admission, delayed, redeliveryRules, deduplicator),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
                 new Scheduling(core, delayed, guard),
                 new SeekHandler(
@@ -316,6 +320,11 @@ public final class Shard {
     /** For tests of this package. */
     Dispatcher dispatcher() {
         return dispatcher;
+    }
+
+    /** For tests of this package. */
+    Journal journal() {
+        return core.journal();
     }
 
     // ---- end

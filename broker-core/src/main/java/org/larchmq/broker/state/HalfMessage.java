@@ -3,6 +3,7 @@ package org.larchmq.broker.state;
 import java.nio.ByteBuffer;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.MessageRef;
 
 /**
@@ -25,7 +26,7 @@ import org.larchmq.message.MessageRef;
  * |     74 |     2 | count           | messages of the half, at least 1                                           |
  * |     76 |     2 | checks          | answers that did not decide the half; of its first message only            |
  * |     78 |     1 | priority        |                                                                            |
- * |     79 |     1 | reserved        | zero                                                                       |
+ * |     79 |     1 | hasId           | 1 if the message has a deduplication id                                    |
  * </pre>
  */
 record HalfMessage(
@@ -43,11 +44,12 @@ record HalfMessage(
         int index,
         int count,
         int checks,
-        int priority) {
+        int priority,
+        boolean hasId) {
     static final int BYTES = 80;
     static final int PHYSICAL_OFFSET = 16, CHECK_AT = 40, ENTRY_BYTES = 56, SENDER = 68, COUNT = 74, CHECKS = 76;
     private static final int PRODUCER_ID = 0, SEQUENCE = 8, DELIVER_AT = 24, PREPARED_AT = 32, OWNER = 48;
-    private static final int TAG_HASH = 60, DESTINATION_ID = 64, INDEX = 72, PRIORITY = 78;
+    private static final int TAG_HASH = 60, DESTINATION_ID = 64, INDEX = 72, PRIORITY = 78, HAS_ID = 79;
 
     static HalfMessage of(HalfStored stored, long owner, long physicalOffset, int entryBytes) {
         MessageRef message = stored.message();
@@ -67,7 +69,8 @@ record HalfMessage(
                 half.index(),
                 half.count(),
                 half.checks(),
-                message.priority());
+                message.priority(),
+                new DeduplicationId().read(message) != null);
     }
 
     static HalfMessage read(ByteBuffer in, int at) {
@@ -86,7 +89,8 @@ record HalfMessage(
                 in.getShort(at + INDEX),
                 in.getShort(at + COUNT),
                 in.getShort(at + CHECKS),
-                in.get(at + PRIORITY));
+                in.get(at + PRIORITY),
+                in.get(at + HAS_ID) != 0);
     }
 
     void write(ByteBuffer out, int at) {
@@ -104,7 +108,8 @@ record HalfMessage(
                 .putShort(at + INDEX, (short) index)
                 .putShort(at + COUNT, (short) count)
                 .putShort(at + CHECKS, (short) checks)
-                .put(at + PRIORITY, (byte) priority);
+                .put(at + PRIORITY, (byte) priority)
+                .put(at + HAS_ID, (byte) (hasId ? 1 : 0));
     }
 
     /** Only the id of the message at an index of a buffer: whether it is this one. */

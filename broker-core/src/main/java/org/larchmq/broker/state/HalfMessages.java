@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.larchmq.broker.journal.DeduplicationEntry;
+import org.larchmq.broker.journal.DestinationFingerprint;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.Decision;
 import org.larchmq.broker.journal.HalfEntry.HalfChecked;
@@ -185,6 +187,13 @@ public final class HalfMessages implements StatePart {
         return found;
     }
 
+    /** Whether a message of a whole half has a deduplication id. */
+    public boolean hasIds(Half half) {
+        for (int i = 0; i < half.count; i++)
+            if (rows.get(slotOf(half.producerId, half.sequence + i)).hasId()) return true;
+        return false;
+    }
+
     /** Visits the messages of the half that begins with an id. */
     public void forEach(long producerId, long sequence, UndecidedVisitor visitor) {
         for (int index = 0; ; index++) {
@@ -216,11 +225,18 @@ public final class HalfMessages implements StatePart {
 
     /** Where the messages of a half go when it is decided now. */
     public List<HalfPlace> placesOf(Half half, Elsewhere elsewhere) {
+        return placesOf(half, elsewhere, Set.of());
+    }
+
+    /** @param duplicates the physicalOffsets of messages that go nowhere */
+    public List<HalfPlace> placesOf(Half half, Elsewhere elsewhere, Set<Long> duplicates) {
         Map<Long, Long> next = new HashMap<>();
         List<HalfPlace> places = new ArrayList<>(half.count);
         for (int i = 0; i < half.count; i++) {
             HalfMessage message = rows.get(slotOf(half.producerId, half.sequence + i));
-            int to = elsewhere.destinationOf(message.destinationId());
+            int to = duplicates.contains(message.physicalOffset())
+                    ? DeduplicationEntry.NOWHERE
+                    : elsewhere.destinationOf(message.destinationId());
             boolean isDelayed = to == message.destinationId() && message.deliverAtMillis() != 0;
             long place = isDelayed
                     ? HalfEntry.NEW
@@ -371,6 +387,7 @@ public final class HalfMessages implements StatePart {
             if (place.isInQueue()) messages.publish(NewMessage.of(place), place.queueOffset());
             else if (message != null) messages.publish(message.delayed(), Queues.NEXT);
         }
+        for (DestinationFingerprint id : half.ids()) messages.remember(id.destinationId(), id.fingerprint());
         long how = (long) decision.outcome().ordinal() << 8 | decision.by().ordinal();
         decided.add(physicalOffset, half.producerId(), half.sequence(), decision.owner(), how, decision.atMillis());
     }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
@@ -20,6 +21,8 @@ final class Messages {
     private final OpenTransactions open;
     private final DuplicateDetection duplicates;
     private final LargeMessages large;
+    private final DeduplicationWindows windows;
+    private final Fingerprint.Hasher hasher = new Fingerprint.Hasher();
     private final NewMessage message = new NewMessage();
 
     Messages(
@@ -28,13 +31,15 @@ final class Messages {
             Schedule schedule,
             OpenTransactions open,
             DuplicateDetection duplicates,
-            LargeMessages large) {
+            LargeMessages large,
+            DeduplicationWindows windows) {
         this.directory = directory;
         this.queues = queues;
         this.schedule = schedule;
         this.open = open;
         this.duplicates = duplicates;
         this.large = large;
+        this.windows = windows;
     }
 
     void apply(long physicalOffset, int entryBytes, MessageEntry entry) {
@@ -54,10 +59,12 @@ final class Messages {
         message.set(stored.destinationId(), stored.isVolatile(), content).at(physicalOffset, entryBytes);
         boolean isDelayed = stored.queueOffset() == MessageEntry.DELAYED;
         if (isDelayed) message.deliverAtMillis = NewMessage.dueMillis(content);
+        Fingerprint id = stored.fingerprint(hasher);
         if (stored.transactionId() != 0) {
-            open.add(stored.transactionId(), message.staged());
+            open.add(stored.transactionId(), message.staged().with(id));
             return;
         }
+        if (id != null) remember(stored.destinationId(), id);
         if (content.isTracked()) duplicates.stored(physicalOffset, content.producerId(), content.sequence());
         if (isDelayed) schedule.add(message);
         else queues.append(message, stored.queueOffset());
@@ -99,11 +106,18 @@ final class Messages {
     void publish(List<StagedMessage> staged, List<FirstOffset> places) {
         queues.fillUpTo(places);
         for (int i = 0; i < staged.size(); i++) {
-            publish(message.set(staged.get(i)), Queues.NEXT);
+            StagedMessage next = staged.get(i);
+            if (next.fingerprint() != null) remember(next.destinationId(), next.fingerprint());
+            publish(message.set(next), Queues.NEXT);
             if (message.deliverAtMillis != 0) continue;
             List<Destination> patterns = patternsMatching(message.destinationId);
             for (int p = 0; p < patterns.size(); p++) queues.append(patterns.get(p), message, Queues.NEXT);
         }
+    }
+
+    /** Adds the id of a message that the current entry publishes to its deduplication window. */
+    void remember(int destinationId, Fingerprint id) {
+        windows.add(queues.entryOffset(), destinationId, id);
     }
 
     List<Destination> patternsMatching(int destinationId) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.journal.DestinationFingerprint;
 import org.larchmq.broker.state.StagedMessages.Piece;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -65,6 +66,15 @@ public final class OpenTransactions implements StatePart {
         return true;
     }
 
+    /** Excludes a duplicate from its transaction's commit. */
+    void drop(long transactionId, long physicalOffset) {
+        List<StagedMessage> staged = of(transactionId);
+        int index = indexOf(staged, physicalOffset);
+        if (index < 0) return;
+        staged.set(index, staged.get(index).dropped());
+        if (branches.of(transactionId) != null) branches.markChanged();
+    }
+
     /** The broker that could have committed them is gone. */
     void clear() {
         for (long transactionId : List.copyOf(open.keySet())) remove(transactionId);
@@ -77,6 +87,21 @@ public final class OpenTransactions implements StatePart {
         PreparedBranch branch = branches.of(transactionId);
         List<StagedMessage> staged = branch == null ? open.get(transactionId) : branch.staged();
         return staged == null ? List.of() : staged;
+    }
+
+    /** A staged message that has a deduplication id. */
+    public record StagedId(DestinationFingerprint id, long physicalOffset, int entryBytes) {}
+
+    /** The deduplication ids of an open transaction or prepared branch, in the order of sending. */
+    public List<StagedId> idsOf(long transactionId) {
+        if (!(of(transactionId) instanceof StagedMessages staged) || !staged.hasFingerprints()) return List.of();
+        return staged.stream()
+                .filter(message -> message.fingerprint() != null)
+                .map(message -> new StagedId(
+                        new DestinationFingerprint(message.destinationId(), message.fingerprint()),
+                        message.physicalOffset(),
+                        message.entryBytes()))
+                .toList();
     }
 
     /** Without those of prepared branches. */

@@ -48,6 +48,11 @@ final class Queues {
         return entryMillis;
     }
 
+    /** The physicalOffset of the entry that is being applied. */
+    long entryOffset() {
+        return entryOffset;
+    }
+
     ExpiringLanes expiring() {
         return expiring;
     }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.journal.BranchEntry;
+import org.larchmq.broker.journal.DeduplicationEntry;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry;
@@ -46,6 +47,8 @@ public final class ShardState implements StateMachine {
     private final DuplicateDetection duplicates = new DuplicateDetection(Producers.LIMIT);
     private final LargeMessages large = new LargeMessages();
     private final Outcomes outcomes = new Outcomes(() -> cluster() != null);
+    private final DeduplicationWindows windows =
+            new DeduplicationWindows(directory, openTransactions, () -> cluster() != null);
     private final Messages messages;
     private final HalfMessages halves;
     private final Forwards forwards;
@@ -72,7 +75,7 @@ public final class ShardState implements StateMachine {
         this.schedule = new Schedule(directory, queues, store.contentPages(SCHEDULE_PAGES), outcomes);
         this.topology = new Topology(directory, queues, schedule);
         this.epochs = new Epochs(topology);
-        this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large);
+        this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large, windows);
         this.halves = new HalfMessages(messages, outcomes);
         this.forwards = new Forwards(directory, topology, queues, cursors, large);
         this.decisions = new Decisions(openTransactions, branches, messages, cursors, duplicates);
@@ -91,6 +94,7 @@ public final class ShardState implements StateMachine {
                 schedule,
                 halves,
                 outcomes,
+                windows,
                 large);
     }
 
@@ -104,12 +108,13 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof ForwardEntry forward) forwards.apply(physicalOffset, entryBytes, forward);
         else if (entry instanceof TransactionEntry transaction) decisions.apply(physicalOffset, transaction);
         else if (entry instanceof BranchEntry branch) decisions.apply(branch);
-        else if (entry instanceof TopologyEntry change) topology.apply(physicalOffset, change);
+        else if (entry instanceof TopologyEntry change) apply(physicalOffset, change);
         else if (entry instanceof ScheduleEntry due) schedule.apply(physicalOffset, due);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
         else if (entry instanceof SettingEntry setting) metadata.apply(setting);
         else if (entry instanceof OutcomeEntry outcome) outcomes.apply(physicalOffset, outcome);
+        else if (entry instanceof DeduplicationEntry deduplication) windows.apply(physicalOffset, deduplication);
         else if (entry instanceof RetentionEntry retention) retentions.apply(retention);
         else throw noRule(entry);
     }
@@ -127,6 +132,11 @@ public final class ShardState implements StateMachine {
     /** Says that a class of entry was added to its family, and not where that family is applied. */
     static AssertionError noRule(Entry entry) {
         return new AssertionError("no rule for an entry " + entry.kind().name());
+    }
+
+    private void apply(long physicalOffset, TopologyEntry change) {
+        topology.apply(physicalOffset, change);
+        if (change instanceof TopologyEntry.DestinationDeleted deleted) windows.remove(deleted.destinationId());
     }
 
     private void apply(ShardEntry entry) {
@@ -325,6 +335,11 @@ public final class ShardState implements StateMachine {
     /** Finds messages that were sent twice. */
     public DuplicateDetection duplicates() {
         return duplicates;
+    }
+
+    /** The recent ids that senders have chosen for deduplication. */
+    public DeduplicationWindows deduplicationWindows() {
+        return windows;
     }
 
     /** The prepared branches of distributed transactions. */

@@ -1,6 +1,8 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
+import org.larchmq.broker.journal.DeduplicationEntry;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 
@@ -12,6 +14,7 @@ import org.larchmq.message.ByteWriter;
  * @param deliverAtMillis 0 when it becomes visible with the commit
  * @param producerId      with the sequence its identity, when it is delayed; otherwise 0
  * @param sequence        the producer's number of the message, when it is delayed; otherwise 0
+ * @param fingerprint     its deduplication id; null for none
  */
 record StagedMessage(
         int destinationId,
@@ -24,12 +27,66 @@ record StagedMessage(
         int keyHash,
         long deliverAtMillis,
         long producerId,
-        long sequence) {
+        long sequence,
+        Fingerprint fingerprint) {
     static final int FEWEST_BYTES = 34;
-    static final int VOLATILE = 1, MAY_EXPIRE = 2;
+    static final int VOLATILE = 1, MAY_EXPIRE = 2, HAS_FINGERPRINT = 4;
+
+    StagedMessage(
+            int destinationId,
+            int priority,
+            boolean isVolatile,
+            boolean mayExpire,
+            long physicalOffset,
+            int entryBytes,
+            int tagHash,
+            int keyHash,
+            long deliverAtMillis,
+            long producerId,
+            long sequence) {
+        this(
+                destinationId,
+                priority,
+                isVolatile,
+                mayExpire,
+                physicalOffset,
+                entryBytes,
+                tagHash,
+                keyHash,
+                deliverAtMillis,
+                producerId,
+                sequence,
+                null);
+    }
+
+    /** @param id null for none */
+    StagedMessage with(Fingerprint id) {
+        return id == null ? this : copy(destinationId, id);
+    }
+
+    /** A duplicate, which the commit leaves out. */
+    StagedMessage dropped() {
+        return copy(DeduplicationEntry.NOWHERE, null);
+    }
+
+    private StagedMessage copy(int destination, Fingerprint id) {
+        return new StagedMessage(
+                destination,
+                priority,
+                isVolatile,
+                mayExpire,
+                physicalOffset,
+                entryBytes,
+                tagHash,
+                keyHash,
+                deliverAtMillis,
+                producerId,
+                sequence,
+                id);
+    }
 
     int flags() {
-        return (isVolatile ? VOLATILE : 0) | (mayExpire ? MAY_EXPIRE : 0);
+        return (isVolatile ? VOLATILE : 0) | (mayExpire ? MAY_EXPIRE : 0) | (fingerprint != null ? HAS_FINGERPRINT : 0);
     }
 
     /** The same message after its entry was copied. */
@@ -45,7 +102,8 @@ record StagedMessage(
                 keyHash,
                 deliverAtMillis,
                 producerId,
-                sequence);
+                sequence,
+                fingerprint);
     }
 
     static void writeAll(List<StagedMessage> staged, ByteWriter out) {
@@ -58,6 +116,7 @@ record StagedMessage(
         out.putLong(physicalOffset).putInt(entryBytes).putInt(tagHash).putInt(keyHash);
         out.putLong(deliverAtMillis);
         if (deliverAtMillis != 0) out.putLong(producerId).putLong(sequence);
+        if (fingerprint != null) fingerprint.encode(out);
     }
 
     static void readAll(ByteReader in, List<StagedMessage> into) {
@@ -88,6 +147,7 @@ record StagedMessage(
                 keyHash,
                 deliverAtMillis,
                 producerId,
-                sequence);
+                sequence,
+                (flags & HAS_FINGERPRINT) == 0 ? null : Fingerprint.decode(in));
     }
 }

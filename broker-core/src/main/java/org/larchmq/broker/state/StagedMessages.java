@@ -18,7 +18,7 @@ import org.larchmq.message.ByteWriter;
  * <pre>
  * piece: transactionId 8, messages 4, per message: destinationId 4, priority 1, flags 1 (1 volatile, 2 may expire),
  *        physicalOffset 8, entryBytes 4, tagHash 4, keyHash 4, deliverAt 8 (0 with the commit), with a deliverAt also:
- *        producerId 8, sequence 8
+ *        producerId 8, sequence 8; with flag 4 also: fingerprint 16
  * </pre>
  */
 final class StagedMessages extends AbstractList<StagedMessage> implements RandomAccess {
@@ -29,6 +29,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
     private StagedRows rows = new StagedRows();
     private int decoded;
     private int size;
+    private boolean hasFingerprints;
 
     /**
      * Up to {@link #PIECE_MESSAGES} messages. A change makes a new piece.
@@ -60,6 +61,7 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
             pieces.add(null);
         }
         decode(last).add(message);
+        hasFingerprints |= message.fingerprint() != null;
         pieces.set(last, null);
         size++;
         return true;
@@ -87,6 +89,11 @@ final class StagedMessages extends AbstractList<StagedMessage> implements Random
         pieces.clear();
         rows = new StagedRows();
         size = 0;
+    }
+
+    /** False if no message has a deduplication id. */
+    boolean hasFingerprints() {
+        return hasFingerprints;
     }
 
     /** Returns all pieces in order. A piece that has not changed is the same object as the last time. */

@@ -4,6 +4,7 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.RandomAccess;
+import org.larchmq.broker.journal.Fingerprint;
 
 /**
  * The decoded piece of {@link StagedMessages}, packed into arrays of numbers so that the garbage collector has no object to copy
@@ -20,6 +21,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
 
     private long[] rows = new long[ROW_WORDS];
     private long[] delays; // null until a message is delayed
+    private long[] fingerprints; // two words each; null until a message has one
     private int size;
 
     @Override
@@ -42,7 +44,10 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
                 (int) rows[row + 2],
                 delays == null ? 0 : delays[delay],
                 delays == null ? 0 : delays[delay + 1],
-                delays == null ? 0 : delays[delay + 2]);
+                delays == null ? 0 : delays[delay + 2],
+                (rows[row + 3] & StagedMessage.HAS_FINGERPRINT) == 0
+                        ? null
+                        : new Fingerprint(fingerprints[2 * index], fingerprints[2 * index + 1]));
     }
 
     @Override
@@ -79,6 +84,11 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
         rows[row + 1] = pair(message.destinationId(), message.entryBytes());
         rows[row + 2] = pair(message.tagHash(), message.keyHash());
         rows[row + 3] = pair(message.priority(), message.flags());
+        if (message.fingerprint() != null) {
+            if (fingerprints == null) fingerprints = new long[2 * capacity()];
+            fingerprints[2 * index] = message.fingerprint().high();
+            fingerprints[2 * index + 1] = message.fingerprint().low();
+        }
         if (delays == null && message.deliverAtMillis() == 0) return;
         if (delays == null) delays = new long[capacity() * DELAY_WORDS];
         int delay = index * DELAY_WORDS;
@@ -93,6 +103,7 @@ final class StagedRows extends AbstractList<StagedMessage> implements RandomAcce
 
     private void resize(int messages) {
         rows = Arrays.copyOf(rows, messages * ROW_WORDS);
+        if (fingerprints != null) fingerprints = Arrays.copyOf(fingerprints, 2 * messages);
         if (delays != null) delays = Arrays.copyOf(delays, messages * DELAY_WORDS);
     }
 

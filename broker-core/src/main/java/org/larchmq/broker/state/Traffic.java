@@ -10,7 +10,8 @@ public final class Traffic {
         REDELIVERED,
         DEAD_LETTERED,
         EXPIRED,
-        DROPPED
+        DROPPED,
+        DUPLICATE
     }
 
     private static final int EVENTS = Event.values().length;

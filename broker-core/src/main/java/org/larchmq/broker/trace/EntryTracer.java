@@ -2,8 +2,11 @@ package org.larchmq.broker.trace;
 
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.BranchEntry;
+import org.larchmq.broker.journal.DeduplicationEntry;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.HalfEntry;
@@ -110,13 +113,17 @@ final class EntryTracer implements Journal.Observer {
             case ROLLED_BACK -> Type.ROLLED_BACK;
             case DEAD_LETTERED -> Type.DEAD_LETTERED;
         };
+        Set<Long> duplicates = decided.places().stream()
+                .filter(place -> place.destinationId() == DeduplicationEntry.NOWHERE)
+                .map(HalfEntry.HalfPlace::physicalOffset)
+                .collect(Collectors.toSet());
         String detail = "decided by " + decided.decision().by().name().toLowerCase(Locale.ROOT);
         state.halves()
                 .forEach(
                         decided.producerId(),
                         decided.sequence(),
                         (destinationId, physicalOffset, entryBytes, isDelayed) -> {
-                            if (!isDelayed || type != Type.VISIBLE)
+                            if (!duplicates.contains(physicalOffset) && (!isDelayed || type != Type.VISIBLE))
                                 tracer.record(type, destinationId, physicalOffset, entryBytes, detail);
                         });
     }

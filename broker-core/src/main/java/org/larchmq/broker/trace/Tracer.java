@@ -77,7 +77,7 @@ public final class Tracer {
     }
 
     /** Records an event about the message in a log entry. */
-    void record(Type type, int destinationId, long physicalOffset, int entryBytes, String detail) {
+    public void record(Type type, int destinationId, long physicalOffset, int entryBytes, String detail) {
         Destination destination = state.destination(destinationId);
         if (destination != null && !destination.isPattern() && isTraced(destination))
             publish(type, read(destination, physicalOffset, entryBytes), "", detail);

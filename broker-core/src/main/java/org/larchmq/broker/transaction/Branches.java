@@ -238,6 +238,7 @@ public final class Branches {
     private void commitUnprepared(Client client, int requestId, BranchId id) {
         OpenBranch branch = endable(client, requestId, id);
         if (branch == null) return;
+        if (!branch.staged.isEmpty()) room.writer.dropDuplicates(branch.staged.logId(room.numbers));
         if (!branch.staged.isEmpty() || !branch.holdings.isEmpty())
             branch.holdings.commit(branch.staged.logId(room.numbers));
         open.forget(branch);

@@ -47,6 +47,7 @@ final class PreparedDecisions {
 
     /** @param isHeuristic whether an administrator decides in place of the transaction manager */
     void commit(PreparedBranch branch, boolean isHeuristic) {
+        room.writer.dropDuplicates(branch.transactionId());
         List<FirstOffset> places = state.placesOf(branch.transactionId());
         AckList acknowledged = branch.acknowledged().copy(); // a heuristic decision empties the branch's own
         journal.appendAccepted(new BranchCommitted(branch.transactionId(), isHeuristic, places));

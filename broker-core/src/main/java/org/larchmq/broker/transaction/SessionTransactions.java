@@ -243,6 +243,7 @@ public final class SessionTransactions {
                 room.writer.appendFor(client, namedBy, new TransactionNamed(logId, namedBy, transactionId));
             }
             messages.forEach((number, message) -> room.writer.stage(client, logId, number, message));
+            room.writer.dropDuplicates(logId);
             settling.commit(logId);
         } catch (StoreException e) {
             // without a commit entry the staged messages mean nothing

@@ -1,8 +1,8 @@
 package org.larchmq.broker.upkeep;
 
 import java.util.function.IntSupplier;
+import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
-import org.larchmq.broker.journal.OutcomeEntry.OutcomesCopied;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.store.catalog.Catalog;
 import org.larchmq.store.io.StoreException;
@@ -32,15 +32,16 @@ public record RecoveredStore(
     }
 
     /**
-     * Copies all remembered outcomes to the end of the log. A broker that stood alone has to do that before it founds a cluster,
+     * Copies all remembered outcomes and deduplication ids to the end of the log. A broker that stood alone has to do that before it founds a cluster,
      * since it has kept no log for them.
      *
      * @throws StoreException when the log has no room
      */
     public void copyOutcomes() {
         long end = log.endOffset();
-        OutcomesCopied copy;
+        Entry copy;
         while ((copy = state.outcomes().copyOfOneBefore(end)) != null) journal.appendAccepted(copy);
+        while ((copy = state.deduplicationWindows().copyOfOneBefore(end)) != null) journal.appendAccepted(copy);
     }
 
     /** Messages that come due cannot be refused, and must leave the disk's reserve to consumers. */

@@ -12,6 +12,7 @@ import org.larchmq.broker.commit.CopySteps;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages.StoredHalf;
 import org.larchmq.broker.state.Lane;
@@ -142,10 +143,14 @@ public final class Relocation {
         SpaceCount count = new SpaceCount(state, log.segmentEnd(from), 0);
         count(count, () -> {
             pace.counted(count.unsettledBytes(), count.bytesBefore(), from);
-            pace.countedOutcomes(
-                    outcomes.keptBytesBefore(Long.MAX_VALUE), outcomes.keptBytesBefore(log.segmentEnd(from)));
+            pace.countedOutcomes(idBytesBefore(Long.MAX_VALUE), idBytesBefore(log.segmentEnd(from)));
             then.run();
         });
+    }
+
+    private long idBytesBefore(long physicalOffset) {
+        return outcomes.keptBytesBefore(physicalOffset)
+                + state.deduplicationWindows().keptBytesBefore(physicalOffset);
     }
 
     private void count(SpaceCount counting, Runnable then) {
@@ -320,8 +325,15 @@ public final class Relocation {
 
     /** False when no remembered outcome keeps the segment. */
     private boolean moveOutcomes() {
-        if (outcomes.keptBytesBefore(end) == 0) return false;
+        if (outcomes.keptBytesBefore(end) == 0) return moveDeduplicationIds();
         journal.appendAccepted(outcomes.copyOfOneBefore(end));
+        return true;
+    }
+
+    private boolean moveDeduplicationIds() {
+        DeduplicationWindows windows = state.deduplicationWindows();
+        if (windows.oldestNeeded(end) == end) return false;
+        journal.appendAccepted(windows.copyOfOneBefore(end));
         return true;
     }
 

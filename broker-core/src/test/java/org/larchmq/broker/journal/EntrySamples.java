@@ -156,6 +156,16 @@ public final class EntrySamples {
                         List.of(-2L, 7L),
                         "a=1 b=2"),
                 new OutcomesCopied(Memory.CANCELLED, 4097, 4096, cancelledId),
+                new DeduplicationEntry.WindowTrimmed(7, 1000),
+                new DeduplicationEntry.WindowCopied(7, 3, 257, 256, cancelledId),
+                new DeduplicationEntry.DuplicatesDropped(11, List.of(1L << 41)),
+                new HalfDecided(
+                        -5,
+                        13,
+                        new Decision(9, HalfOutcome.COMMITTED, DecidedBy.SENDER, 5),
+                        List.of(),
+                        List.of(new DestinationFingerprint(7, new Fingerprint(-1, 2)))),
+                new MessageStored().set(7, 0, 42, false, null, message(0, 4)).withFingerprint(new Fingerprint(-1, 2)),
                 new TopologyEntry.PatternCreated(9, "a.>"),
                 new MessageStored()
                         .set(7, 0, 42, false, "c", message(0, 4))

@@ -168,6 +168,11 @@ public final class SimulatedBroker implements LoadedBroker {
         return new Journal(shard.log(), loop.clock()::currentTimeMillis, shard.state());
     }
 
+    /** Makes the shard behave as in a cluster that is not upgraded. */
+    public void limitFeatureLevel(int level) {
+        shard.journal().limitTo(level);
+    }
+
     /** Hands out the messages; for tests of that room. */
     public Dispatcher dispatcher() {
         return shard.dispatcher();

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
@@ -31,7 +32,9 @@ final class FullState {
         for (int step = 0; step < 200; step++) history.step();
         Destination orders = shard.queue("orders");
         shard.apply(new RetentionEntry.RetentionStarted(orders.id(), shard.state.nextId(), 5));
-        shard.apply(new MessageStored().set(orders.id(), 0, 0, false, null, TestState.large(1024)));
+        shard.apply(new MessageStored()
+                .set(orders.id(), 0, 0, false, null, TestState.large(1024))
+                .withFingerprint(new Fingerprint(1, 2)));
         shard.stage(1_000, orders);
         shard.stage(1_001, orders);
         shard.apply(new BranchPrepared(1_001, new BranchId(2, new byte[1], new byte[0]), "alice", 5, new AckList()));

@@ -14,7 +14,7 @@ import org.larchmq.message.MessageRef;
 class HalfMessageTest {
     @Test
     void aRowHasTheDocumentedLayout() {
-        HalfMessage message = new HalfMessage(-1, 2, 3L << 40, 4, 5, 6, -7, 8, -9, 10, 11, 312, 313, 314, 9);
+        HalfMessage message = new HalfMessage(-1, 2, 3L << 40, 4, 5, 6, -7, 8, -9, 10, 11, 312, 313, 314, 9, false);
         ByteBuffer expected = ByteBuffer.allocate(3 * 80).position(80);
         expected.putLong(-1)
                 .putLong(2)

@@ -19,7 +19,8 @@ class HalfRowsTest {
     private static HalfMessage message(long place) {
         int value = (int) place;
         return new HalfMessage(
-                place, -place, place, place + 1, place + 2, place + 3, ~place, value, -value, value % 7, 0, 0, 1, 2, 9);
+                place, -place, place, place + 1, place + 2, place + 3, ~place, value, -value, value % 7, 0, 0, 1, 2, 9,
+                false);
     }
 
     private void checkpoint(HalfRows rows) {

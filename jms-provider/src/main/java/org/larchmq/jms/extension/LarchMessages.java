@@ -7,6 +7,7 @@ import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.message.LarchMessage;
+import org.larchmq.message.DeduplicationId;
 
 /**
  * Sets the properties of a message that ask for an extension, and returns the message. Works with messages of any
@@ -50,6 +51,15 @@ public final class LarchMessages {
             }
         }
         return with(message, ExtensionProperties.KEYS, String.join(" ", keys));
+    }
+
+    /**
+     * Has the broker drop the message if its destination has recently accepted one with this id: property {@code JMS_LARCH_DEDUP_ID}.
+     *
+     * @param id 1 to 256 bytes
+     */
+    public static <M extends Message> M deduplicated(M message, String id) {
+        return with(message, DeduplicationId.PROPERTY, id);
     }
 
     /**

@@ -80,7 +80,7 @@ class LarchMessagesTest {
         "JMS_LARCH_DELIVER_AT, tomorrow, 2030-12-24T18:00:00Z",
         "JMS_LARCH_DELIVER_AT, 2030-12-24T18:00:00, offset",
         "JMS_LARCH_DELIVER_AT, 1.5, milliseconds",
-        "JMS_LARCH_DEDUP_ID, a, not supported",
+        "JMS_LARCH_DEDUP_ID, '', is empty",
         "JMS_LARCH_MESSAGE, a, reserved",
         "JMS_LARCH_SESSION, a, reserved",
     })

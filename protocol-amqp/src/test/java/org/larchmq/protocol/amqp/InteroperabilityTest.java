@@ -236,4 +236,22 @@ class InteroperabilityTest extends AmqpBroker {
         for (int i = 0; i < 4500; i++)
             assertThat(consumer.receive(SOON).getIntProperty("n")).isEqualTo(i);
     }
+
+    @ParameterizedTest
+    @CsvSource({"amqp,larch", "larch,amqp"})
+    void deduplicationIdsCross(String first, String second) {
+        JMSContext sender = client(first);
+        JMSContext transacted = client(second).createContext(JMSContext.SESSION_TRANSACTED);
+        sender.createProducer().setProperty("JMS_LARCH_DEDUP_ID", 1).send(sender.createQueue(name), "original");
+        transacted.createProducer().setProperty("_AMQ_DUPL_ID", "2").send(transacted.createQueue(name), "rolled back");
+        transacted.rollback();
+        transacted.createProducer().setProperty("_AMQ_DUPL_ID", "1").send(transacted.createQueue(name), "duplicate");
+        transacted.createProducer().setProperty("_AMQ_DUPL_ID", "2").send(transacted.createQueue(name), "retry");
+        transacted.commit();
+        transacted.close();
+
+        var consumer = sender.createConsumer(sender.createQueue(name));
+        assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("original");
+        assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("retry");
+    }
 }

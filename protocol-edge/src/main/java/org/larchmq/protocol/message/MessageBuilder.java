@@ -30,6 +30,7 @@ public final class MessageBuilder {
     private final Map<String, @Nullable Object> properties = new LinkedHashMap<>();
     private int bodyType = MessageLayout.BODY_BYTES;
     private boolean hasNullBody;
+    private boolean isForeignIdUnique;
     private boolean isPersistent = true;
     private int priority = DEFAULT_PRIORITY;
     private long timestampMillis;
@@ -84,6 +85,13 @@ public final class MessageBuilder {
     public MessageBuilder foreignId(@Nullable String value) {
         foreignId = value;
         return this;
+    }
+
+    /** Sets the {@link #foreignId} to {@code ID:key}, and has the broker deduplicate by it. Ignores an empty key. */
+    public MessageBuilder uniqueKey(String key) {
+        if (key.isEmpty()) return this;
+        isForeignIdUnique = true;
+        return foreignId("ID:" + key);
     }
 
     public MessageBuilder correlationId(@Nullable String value) {
@@ -169,7 +177,8 @@ public final class MessageBuilder {
                 | (replyTo != null ? MessageLayout.HAS_REPLY_TO : 0)
                 | (type != null ? MessageLayout.HAS_TYPE : 0)
                 | (opaque != null ? MessageLayout.HAS_OPAQUE : 0)
-                | (foreignId != null ? MessageLayout.HAS_FOREIGN_ID : 0));
+                | (foreignId != null ? MessageLayout.HAS_FOREIGN_ID : 0)
+                | (isForeignIdUnique ? MessageLayout.FOREIGN_ID_IS_UNIQUE : 0));
         if (correlationId != null) out.putString(correlationId);
         if (replyTo != null) out.putByte(replyTo.kind().number()).putShortString(replyTo.name());
         if (type != null) out.putString(type);

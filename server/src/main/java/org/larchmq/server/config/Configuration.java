@@ -371,7 +371,8 @@ public final class Configuration {
                 number(SettingKeys.SCRUB_RATE),
                 new RetentionLimits(
                         number(SettingKeys.RETENTION_MAX, RetentionLimits.DEFAULT.maxBytes()),
-                        number(SettingKeys.RETENTION_MAX_MESSAGES, RetentionLimits.DEFAULT.maxMessages())));
+                        number(SettingKeys.RETENTION_MAX_MESSAGES, RetentionLimits.DEFAULT.maxMessages())),
+                number(SettingKeys.DEDUPLICATION_MAX_IDS, Store.DEFAULT.deduplicationMaxIds()));
     }
 
     private Limits limits() {

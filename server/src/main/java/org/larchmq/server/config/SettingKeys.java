@@ -213,6 +213,12 @@ public final class SettingKeys {
             "one per 40 bytes of heap, at most 50 million",
             "Maximum number of retained messages of all destinations. Rebuilding the catalog takes up to 24 bytes of heap"
                     + " for each.");
+    static final SettingKey DEDUPLICATION_MAX_IDS = auto(
+            "store.deduplicationMaxIds",
+            WHOLE_NUMBER,
+            "one per 512 bytes of heap, at most 10 million",
+            "Maximum number of deduplication IDs of all destinations; the largest windows are trimmed first. Each takes"
+                    + " 28 to 56 bytes of heap.");
 
     static final SettingKey MAX_MESSAGE = key(
             "limits.maxMessage",

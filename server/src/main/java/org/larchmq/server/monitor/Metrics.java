@@ -208,6 +208,11 @@ public final class Metrics {
                 "Messages dropped from subscriptions by limit.whenFull=drop-oldest.",
                 counts.dropped(),
                 labels);
+        out.counter(
+                prefix + "messages_duplicate",
+                "Messages dropped because their deduplication ID was already known.",
+                counts.duplicates(),
+                labels);
     }
 
     private void store(StoreView store, Latencies latencies) {

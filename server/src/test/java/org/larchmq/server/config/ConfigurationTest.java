@@ -85,6 +85,7 @@ class ConfigurationTest {
         texts.put("store.scrubRate", "207MiB");
         texts.put("store.retentionMax", "208MiB");
         texts.put("store.retentionMaxMessages", "209");
+        texts.put("store.deduplicationMaxIds", "2100");
         texts.put("limits.maxMessage", "31KiB");
         texts.put("limits.maxTransaction", "32KiB");
         texts.put("limits.maxTransactionMessages", "33");

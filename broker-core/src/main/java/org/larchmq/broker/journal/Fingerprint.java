@@ -1,0 +1,48 @@
+package org.larchmq.broker.journal;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.MessageRef;
+
+/** The first 128 bits of the SHA-256 hash of a {@link DeduplicationId}. */
+@NullMarked
+public record Fingerprint(long high, long low) {
+    public static final int BYTES = 2 * Long.BYTES;
+
+    public static Fingerprint decode(ByteReader in) {
+        return new Fingerprint(in.getLong(), in.getLong());
+    }
+
+    public void encode(ByteWriter out) {
+        out.putLong(high).putLong(low);
+    }
+
+    /** Computes the fingerprints of messages. Not thread safe. */
+    public static final class Hasher {
+        private final DeduplicationId ids = new DeduplicationId();
+        private @Nullable MessageDigest digest;
+
+        /** Returns null for a message without an id. */
+        public @Nullable Fingerprint of(MessageRef message) {
+            byte[] id = ids.read(message);
+            if (id == null) return null;
+            if (digest == null) digest = sha256();
+            ByteBuffer hash = ByteBuffer.wrap(digest.digest(id));
+            return new Fingerprint(hash.getLong(), hash.getLong());
+        }
+
+        private static MessageDigest sha256() {
+            try {
+                return MessageDigest.getInstance("SHA-256");
+            } catch (NoSuchAlgorithmException e) {
+                throw new AssertionError("every JDK has SHA-256", e);
+            }
+        }
+    }
+}

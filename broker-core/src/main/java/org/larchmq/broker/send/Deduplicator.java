@@ -1,0 +1,159 @@
+package org.larchmq.broker.send;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.DeduplicationEntry;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
+import org.larchmq.broker.journal.DestinationFingerprint;
+import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.session.TraceEvent;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.DeduplicationWindows;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.state.OpenTransactions.StagedId;
+import org.larchmq.broker.state.Traffic;
+import org.larchmq.broker.trace.Tracer;
+import org.larchmq.message.MessageRef;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+
+/**
+ * Decides on the leader which messages are duplicates, and keeps the windows within their limits.
+ *
+ * <p>Only a message that is published can make another a duplicate, so transactions and half messages are judged at their commit.
+ * The original then precedes the duplicate in the log, and waiting for the end of the log to be committed covers it.
+ */
+@NullMarked
+public final class Deduplicator {
+    /** A window overshoots by so many ids before an entry trims it. */
+    private static final int TRIM_STEP = 256;
+
+    private static final int DROPPED_PER_ENTRY = 1_000;
+    private static final String TRACE_DETAIL = "duplicate";
+
+    private final Foundation shard;
+    private final DeduplicationWindows windows;
+    private final DestinationPolicy policy;
+    private final Tracer tracer;
+    private final long maxIds;
+    private final Fingerprint.Hasher hasher = new Fingerprint.Hasher();
+
+    /**
+     * The result for messages that are committed together.
+     *
+     * @param duplicates physicalOffsets, in the order of sending
+     */
+    public record Verdict(List<DestinationFingerprint> accepted, Set<Long> duplicates) {
+        public static final Verdict NO_IDS = new Verdict(List.of(), Set.of());
+    }
+
+    public Deduplicator(Foundation shard, DestinationPolicy policy, Tracer tracer, long maxIds) {
+        this.shard = shard;
+        this.windows = shard.state().deduplicationWindows();
+        this.policy = policy;
+        this.tracer = tracer;
+        this.maxIds = maxIds;
+    }
+
+    /** Returns null if the message has no id, or its destination does not deduplicate. */
+    @Nullable
+    Fingerprint idOf(@Nullable Destination destination, MessageRef message) {
+        Fingerprint id = hasher.of(message);
+        if (id == null || destination == null || destination.kind().isTemporary()) return null;
+        return windowOf(destination) > 0 && shard.journal().supports(FeatureLevel.V2) ? id : null;
+    }
+
+    private int windowOf(Destination destination) {
+        return policy.of(destination, DestinationSettings.DEDUPLICATION_WINDOW);
+    }
+
+    /** Returns false for a duplicate. Otherwise makes room for the id, which the message's entry adds. */
+    boolean admit(Destination destination, Fingerprint id, MessageRef message) {
+        if (windows.contains(destination.id(), id)) {
+            destination.count(Traffic.Event.DUPLICATE, 1);
+            tracer.record(TraceEvent.Type.DROPPED, destination, message, TRACE_DETAIL);
+            return false;
+        }
+        makeRoom(destination);
+        return true;
+    }
+
+    /** Excludes the duplicates of a transaction or branch. Call it right before appending the commit entry. */
+    void dropDuplicates(long transactionId) {
+        List<StagedId> staged = shard.state().openTransactions().idsOf(transactionId);
+        if (staged.isEmpty()) return;
+        List<Long> duplicates = List.copyOf(judge(staged).duplicates);
+        for (int from = 0; from < duplicates.size(); from += DROPPED_PER_ENTRY) {
+            List<Long> some = duplicates.subList(from, Math.min(duplicates.size(), from + DROPPED_PER_ENTRY));
+            shard.journal().appendAccepted(new DeduplicationEntry.DuplicatesDropped(transactionId, some));
+        }
+    }
+
+    /** Judges a whole half right before it is committed. */
+    public Verdict judge(HalfMessages.Half half) {
+        HalfMessages halves = shard.state().halves();
+        if (!halves.hasIds(half)) return Verdict.NO_IDS;
+        List<StagedId> staged = new ArrayList<>();
+        halves.forEach(half.producerId(), half.sequence(), (destinationId, physicalOffset, entryBytes, isDelayed) -> {
+            Fingerprint id = readId(destinationId, physicalOffset, entryBytes);
+            if (id != null)
+                staged.add(new StagedId(new DestinationFingerprint(destinationId, id), physicalOffset, entryBytes));
+        });
+        return judge(staged);
+    }
+
+    private Verdict judge(List<StagedId> staged) {
+        Set<DestinationFingerprint> accepted = new LinkedHashSet<>();
+        Set<Long> duplicates = new LinkedHashSet<>();
+        Set<Destination> growing = new LinkedHashSet<>();
+        for (StagedId message : staged) {
+            Destination destination = shard.state().destination(message.id().destinationId());
+            if (destination == null) continue;
+            if (!windows.contains(destination.id(), message.id().fingerprint()) && accepted.add(message.id())) {
+                growing.add(destination);
+            } else {
+                duplicates.add(message.physicalOffset());
+                destination.count(Traffic.Event.DUPLICATE, 1);
+                tracer.record(
+                        TraceEvent.Type.DROPPED,
+                        destination.id(),
+                        message.physicalOffset(),
+                        message.entryBytes(),
+                        TRACE_DETAIL);
+            }
+        }
+        growing.forEach(this::makeRoom);
+        return new Verdict(List.copyOf(accepted), duplicates);
+    }
+
+    private @Nullable Fingerprint readId(int destinationId, long physicalOffset, int entryBytes) {
+        try {
+            return idOf(
+                    shard.state().destination(destinationId),
+                    StoredPayload.of(shard.log().read(physicalOffset, entryBytes))
+                            .message());
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return null; // delivery and the scrub report corruption
+        }
+    }
+
+    private void makeRoom(Destination destination) {
+        int window = windowOf(destination);
+        if (windows.sizeOf(destination.id()) >= window + TRIM_STEP)
+            shard.journal().append(new WindowTrimmed(destination.id(), window));
+        long limit = Math.max(maxIds, 2L * windows.windowCount()); // no window is ever emptied
+        // frees a sixteenth at once, because finding the fair share visits every window
+        if (windows.size() >= limit)
+            shard.journal().append(new WindowTrimmed(WindowTrimmed.ALL, windows.fairShare(limit - limit / 16)));
+    }
+}

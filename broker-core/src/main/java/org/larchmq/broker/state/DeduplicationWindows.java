@@ -1,0 +1,291 @@
+package org.larchmq.broker.state;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.journal.DeduplicationEntry;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowCopied;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.store.catalog.CatalogKey;
+
+/**
+ * The recent deduplication ids of each destination. Like {@link Outcomes}, they are too many for a segment head: in a cluster,
+ * blocks of them pin the log and are relocated, while a standalone broker relies on its checkpoints.
+ * <pre>
+ * window (catalog and head): destinationId 4, first 8, next 8
+ * block (catalog):           destinationId 4, loggedFrom 8, number of its first id 8, fingerprints 16 each
+ * </pre>
+ */
+@NullMarked
+public final class DeduplicationWindows implements StatePart {
+    private static final String WINDOWS = "dedup-window";
+    private static final String BLOCKS = "dedup-block";
+    private static final int HEAD_RECORD = 27;
+    private static final int BLOCK_IDS = 256;
+
+    private final Directory directory;
+    private final OpenTransactions transactions;
+    private final BooleanSupplier isReplicated;
+    private final IdHash hash = new IdHash();
+    private final Map<Integer, FingerprintRing> windows = new HashMap<>();
+
+    /** The offset from which the log names all ids of a block, in ascending order. */
+    private final Map<Block, Long> loggedFrom = new LinkedHashMap<>();
+
+    private final Set<Integer> changedWindows = new HashSet<>();
+    private final Set<Block> changedBlocks = new HashSet<>();
+    private long size;
+
+    private record Block(int destinationId, long index) {
+        CatalogKey key() {
+            return new CatalogKey(BLOCKS, ((long) destinationId << Integer.SIZE) | (index & 0xFFFFFFFFL));
+        }
+
+        long from(FingerprintRing window) {
+            return Math.max(window.first(), index * BLOCK_IDS);
+        }
+
+        long to(FingerprintRing window) {
+            return Math.min(window.next(), (index + 1) * BLOCK_IDS);
+        }
+    }
+
+    DeduplicationWindows(Directory directory, OpenTransactions transactions, BooleanSupplier isReplicated) {
+        this.directory = directory;
+        this.transactions = transactions;
+        this.isReplicated = isReplicated;
+    }
+
+    public boolean contains(int destinationId, Fingerprint id) {
+        FingerprintRing window = windows.get(destinationId);
+        return window != null && window.contains(id);
+    }
+
+    /** The number of ids in all windows. */
+    public long size() {
+        return size;
+    }
+
+    public int sizeOf(int destinationId) {
+        FingerprintRing window = windows.get(destinationId);
+        return window == null ? 0 : window.size();
+    }
+
+    public int windowCount() {
+        return windows.size();
+    }
+
+    /** The largest size to which all windows can be capped so that they hold at most {@code total} ids. */
+    public int fairShare(long total) {
+        int[] sizes = windows.values().stream()
+                .mapToInt(FingerprintRing::size)
+                .sorted()
+                .toArray();
+        long left = total;
+        for (int i = 0; i < sizes.length; i++) {
+            long share = left / (sizes.length - i);
+            if (sizes[i] > share) return (int) share;
+            left -= sizes[i];
+        }
+        return Integer.MAX_VALUE;
+    }
+
+    // ---- changes
+
+    void add(long physicalOffset, int destinationId, Fingerprint id) {
+        if (directory.find(destinationId) == null) return;
+        FingerprintRing window = windows.get(destinationId);
+        if (window == null) window = replace(destinationId, 0, 0);
+        Block block = new Block(destinationId, window.next() / BLOCK_IDS);
+        window.add(id);
+        size++;
+        loggedFrom.putIfAbsent(block, physicalOffset);
+        if (changedBlocks.add(block)) changedWindows.add(destinationId);
+    }
+
+    void apply(long physicalOffset, DeduplicationEntry entry) {
+        if (entry instanceof WindowTrimmed trimmed) {
+            if (trimmed.destinationId() != WindowTrimmed.ALL) trim(trimmed.destinationId(), trimmed.keep());
+            else for (int destinationId : List.copyOf(windows.keySet())) trim(destinationId, trimmed.keep());
+        } else if (entry instanceof WindowCopied copy) {
+            relocate(physicalOffset, copy);
+        } else if (entry instanceof DeduplicationEntry.DuplicatesDropped dropped) {
+            for (long offset : dropped.physicalOffsets()) transactions.drop(dropped.transactionId(), offset);
+        } else {
+            throw ShardState.noRule(entry);
+        }
+    }
+
+    void remove(int destinationId) {
+        trim(destinationId, 0);
+    }
+
+    private void trim(int destinationId, int keep) {
+        FingerprintRing window = windows.get(destinationId);
+        if (window == null || window.size() <= keep) return;
+        long firstBlock = window.first() / BLOCK_IDS;
+        size -= window.size() - keep;
+        window.keepNewest(keep);
+        for (long index = firstBlock; index <= window.first() / BLOCK_IDS; index++) {
+            Block block = new Block(destinationId, index);
+            if (block.from(window) >= block.to(window) && loggedFrom.remove(block) != null) changedBlocks.add(block);
+        }
+        if (keep == 0) windows.remove(destinationId);
+        changedWindows.add(destinationId);
+    }
+
+    private void relocate(long physicalOffset, WindowCopied copy) {
+        FingerprintRing window = windows.get(copy.destinationId());
+        // the numbering differs only if a repair has discarded entries
+        if (window == null || window.first() != copy.first() || window.next() != copy.next())
+            window = replace(copy.destinationId(), copy.first(), copy.next());
+        window.fill(copy.from(), copy.fingerprints().duplicate());
+        Block block = new Block(copy.destinationId(), copy.from() / BLOCK_IDS);
+        loggedFrom.remove(block);
+        loggedFrom.put(block, physicalOffset);
+        changedBlocks.add(block);
+        changedWindows.add(copy.destinationId());
+    }
+
+    private FingerprintRing replace(int destinationId, long first, long next) {
+        remove(destinationId);
+        FingerprintRing window = new FingerprintRing(hash, first, next);
+        windows.put(destinationId, window);
+        size += window.size();
+        changedWindows.add(destinationId);
+        return window;
+    }
+
+    // ---- relocation
+
+    @Override
+    public long oldestNeeded(long forOthers) {
+        if (loggedFrom.isEmpty() || !isReplicated.getAsBoolean()) return forOthers;
+        return Math.min(forOthers, loggedFrom.values().iterator().next());
+    }
+
+    /** The bytes to copy before the log can be deleted up to an offset; 0 on a standalone broker. */
+    public long keptBytesBefore(long physicalOffset) {
+        if (!isReplicated.getAsBoolean()) return 0;
+        long bytes = 0;
+        for (Map.Entry<Block, Long> each : loggedFrom.entrySet()) {
+            if (each.getValue() >= physicalOffset) break;
+            Block block = each.getKey();
+            FingerprintRing window = windowOf(block);
+            bytes += WindowCopied.OVERHEAD_BYTES + (block.to(window) - block.from(window)) * Fingerprint.BYTES;
+        }
+        return bytes;
+    }
+
+    /** The entry that relocates a block logged before an offset; null if there is none. */
+    public @Nullable WindowCopied copyOfOneBefore(long physicalOffset) {
+        if (loggedFrom.isEmpty()) return null;
+        Map.Entry<Block, Long> oldest = loggedFrom.entrySet().iterator().next();
+        return oldest.getValue() < physicalOffset ? copyOf(oldest.getKey()) : null;
+    }
+
+    private WindowCopied copyOf(Block block) {
+        FingerprintRing window = windowOf(block);
+        long from = block.from(window);
+        return new WindowCopied(
+                block.destinationId, window.first(), window.next(), from, window.copy(from, block.to(window)));
+    }
+
+    private FingerprintRing windowOf(Block block) {
+        return requireNonNull(windows.get(block.destinationId));
+    }
+
+    // ---- records
+
+    @Override
+    public Set<String> sections() {
+        return Set.of(WINDOWS, BLOCKS);
+    }
+
+    @Override
+    public void checkpoint(CheckpointCodec.Changed into) {
+        for (int destinationId : changedWindows) {
+            CatalogKey key = new CatalogKey(WINDOWS, destinationId);
+            FingerprintRing window = windows.get(destinationId);
+            if (window == null) into.deletes().add(key);
+            else
+                into.puts()
+                        .put(
+                                key,
+                                writeWindow(destinationId, window, new ByteWriter(32))
+                                        .toByteArray());
+        }
+        for (Block block : changedBlocks) {
+            Long offset = loggedFrom.get(block);
+            if (offset == null) into.deletes().add(block.key());
+            else into.puts().put(block.key(), blockRecord(copyOf(block), offset));
+        }
+        changedWindows.clear();
+        changedBlocks.clear();
+    }
+
+    private static byte[] blockRecord(WindowCopied copy, long loggedFrom) {
+        return new ByteWriter(32 + copy.fingerprints().remaining())
+                .putInt(copy.destinationId())
+                .putLong(loggedFrom)
+                .putLong(copy.from())
+                .putBytes(copy.fingerprints().array())
+                .toByteArray();
+    }
+
+    @Override
+    public void restore(Map<CatalogKey, byte[]> records) {
+        List<ByteBuffer> blocks = new ArrayList<>();
+        records.forEach((key, bytes) -> {
+            if (key.section().equals(WINDOWS)) readWindow(new ByteReader(ByteBuffer.wrap(bytes)));
+            else blocks.add(ByteBuffer.wrap(bytes));
+        });
+        blocks.sort(Comparator.comparingLong(in -> in.getLong(Integer.BYTES)));
+        for (ByteBuffer in : blocks) {
+            int destinationId = in.getInt();
+            long offset = in.getLong();
+            long from = in.getLong();
+            Block block = new Block(destinationId, from / BLOCK_IDS);
+            windowOf(block).fill(from, in);
+            loggedFrom.put(block, offset);
+        }
+        changedWindows.clear();
+    }
+
+    @Override
+    public void writeHead(SnapshotWriter head) {
+        windows.forEach((destinationId, window) -> {
+            writeWindow(destinationId, window, head.begin(HEAD_RECORD));
+            head.end();
+        });
+    }
+
+    @Override
+    public boolean readHead(int type, ByteReader in) {
+        if (type != HEAD_RECORD) return false;
+        readWindow(in);
+        return true;
+    }
+
+    private static ByteWriter writeWindow(int destinationId, FingerprintRing window, ByteWriter out) {
+        return out.putInt(destinationId).putLong(window.first()).putLong(window.next());
+    }
+
+    private void readWindow(ByteReader in) {
+        replace(in.getInt(), in.getLong(), in.getLong());
+    }
+}

@@ -1,0 +1,82 @@
+package org.larchmq.message;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the id by which a sender wants an encoded message deduplicated. Reuse one for many messages; not thread safe. */
+@NullMarked
+public final class DeduplicationId {
+    public static final String PROPERTY = "JMS_LARCH_DEDUP_ID";
+
+    /** The Artemis name of {@link #PROPERTY}. */
+    public static final String ARTEMIS_PROPERTY = "_AMQ_DUPL_ID";
+
+    private final ByteReader in = new ByteReader();
+    private boolean isFromOwnProperty;
+
+    /**
+     * Returns the id's text in UTF-8: the first non-empty one of {@link #PROPERTY}, {@link #ARTEMIS_PROPERTY} and a foreign id
+     * that is marked as unique. Returns null, without allocating, if there is none. A malformed message has none.
+     */
+    public byte @Nullable [] read(MessageRef message) {
+        isFromOwnProperty = false;
+        try {
+            byte[] id = fromProperties(message.buffer(), message.at());
+            return id != null ? id : fromForeignId(message.buffer(), message.at());
+        } catch (ProtocolException malformed) {
+            return null;
+        }
+    }
+
+    /** Whether the message has an id in {@link #PROPERTY}. */
+    public boolean usesOwnProperty(MessageRef message) {
+        return read(message) != null && isFromOwnProperty;
+    }
+
+    private byte @Nullable [] fromProperties(ByteBuffer buffer, int at) {
+        int bytes = buffer.getInt(at + MessageLayout.PROPERTY_SIZE);
+        if (bytes < ARTEMIS_PROPERTY.length()) return null;
+        int from = MessageLayout.propertiesAt(buffer, at);
+        in.reset(buffer, from, from + bytes);
+        byte[] artemisId = null;
+        for (int left = in.getUnsignedShort(); left > 0; left--) {
+            int nameBytes = in.getUnsignedShort();
+            in.skip(nameBytes);
+            if (isAfter(PROPERTY, nameBytes)) {
+                byte[] id = readValue();
+                isFromOwnProperty = id != null;
+                if (id != null) return id;
+            } else if (isAfter(ARTEMIS_PROPERTY, nameBytes)) {
+                artemisId = readValue();
+            } else {
+                Values.skip(in);
+            }
+        }
+        return artemisId;
+    }
+
+    private boolean isAfter(String name, int nameBytes) {
+        if (nameBytes != name.length()) return false;
+        int nameAt = in.position() - nameBytes;
+        for (int i = nameBytes - 1; i >= 0; i--) if (in.buffer().get(nameAt + i) != name.charAt(i)) return false;
+        return true;
+    }
+
+    private byte @Nullable [] readValue() {
+        Object value = Values.read(in);
+        if (value == null) return null;
+        return nonEmpty(value instanceof byte[] bytes ? bytes : Utf8.encode(value.toString()));
+    }
+
+    private byte @Nullable [] fromForeignId(ByteBuffer buffer, int at) {
+        if ((buffer.get(MessageLayout.headersAt(at)) & MessageLayout.FOREIGN_ID_IS_UNIQUE) == 0) return null;
+        return OptionalHeaders.find(buffer, at, MessageLayout.HAS_FOREIGN_ID, in)
+                ? nonEmpty(in.getBytes(in.getSize()))
+                : null;
+    }
+
+    private static byte @Nullable [] nonEmpty(byte[] id) {
+        return id.length == 0 ? null : id;
+    }
+}
