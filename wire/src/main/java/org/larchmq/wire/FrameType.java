@@ -123,6 +123,8 @@ public enum FrameType {
     XA_FORGET(0x1D),
     /** Asks which branches are prepared. {@link XaFrames}. */
     XA_RECOVER(0x1E),
+    /** {@link CrossShardFrame}. */
+    CROSS_SHARD(0x60, 5),
 
     /** Answers for a group of half messages, or does not any more. {@link HalfFrames}; answered by REPLY. */
     HALF_LISTEN(0x48),

@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.Compression;
+import org.larchmq.message.CrossShardId;
+import org.larchmq.message.CrossShardId.Part;
+import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.DeliveryDetails;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
@@ -83,6 +86,7 @@ final class FrameWalk {
             }
             case XA_PREPARE, XA_COMMIT -> branch(in).skip(1);
             case XA_ROLLBACK, XA_FORGET -> branch(in);
+            case CROSS_SHARD -> crossShard(in);
             case XA_RECOVER -> in.skip(12);
             case HALF_LISTEN -> {
                 admin(in);
@@ -121,6 +125,25 @@ final class FrameWalk {
         in.getInt();
         in.getByte();
         groups(in);
+    }
+
+    private static void crossShard(ByteReader in) {
+        in.getInt();
+        int step = in.getByte();
+        CrossShardId.decode(in);
+        if (step == CrossShardFrame.COMMIT) Part.decode(in);
+        if (step == CrossShardFrame.DECIDE) {
+            if (in.getByte() != 0) in.getLong();
+            Participant.decodeAll(in);
+        }
+        if (step != CrossShardFrame.PREPARE && step != CrossShardFrame.DECIDE) return;
+        if (in.getByte() == CrossShardFrame.BRANCH_WORK) {
+            BranchId.decode(in);
+        } else {
+            in.getLong();
+            groups(in);
+            messages(in);
+        }
     }
 
     private static void commit(ByteReader in) {

@@ -9,6 +9,9 @@ import java.util.UUID;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.Compression;
+import org.larchmq.message.CrossShardId;
+import org.larchmq.message.CrossShardId.Part;
+import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
@@ -77,6 +80,21 @@ final class Samples {
             case XA_PREPARE -> XaFrames.encode(type, 18, branch(), XaFrames.OWN, out);
             case XA_ROLLBACK, XA_FORGET -> XaFrames.encode(type, 18, branch(), out);
             case XA_COMMIT -> XaFrames.encode(type, 19, branch(), XaFrames.ONE_PHASE, out);
+            case CROSS_SHARD ->
+                CrossShardFrame.encode(
+                        21,
+                        CrossShardFrame.DECIDE,
+                        new CrossShardId(new UUID(1, 2), "main"),
+                        rest -> {
+                            Participant.encodeAll(
+                                    List.of(new Participant("b", Part.RECEIVES)),
+                                    rest.putByte(1).putLong(7));
+                            rest.putByte(CrossShardFrame.LOCAL_WORK)
+                                    .putLong(5)
+                                    .putShort(0)
+                                    .putInt(0);
+                        },
+                        out);
             case XA_RECOVER -> XaFrames.encodeRecover(20, 1000, out);
             case HALF_LISTEN -> HalfFrames.encodeListen(21, "orders", true, out);
             case HALF_DECIDE ->

@@ -160,6 +160,13 @@ public final class Administrator {
         return BranchListing.list(shard.state(), shard.clock().currentTimeMillis(), after, limit);
     }
 
+    /** The parts of cross-shard transactions that their clients have not completed. */
+    public List<TransactionView> transactionsInDoubt() {
+        return rooms.crossShard().inDoubt().stream()
+                .map(part -> transaction(part.id().toString()))
+                .toList();
+    }
+
     public TransactionView transaction(String id) {
         return BranchListing.find(shard.state(), shard.clock().currentTimeMillis(), id);
     }

@@ -44,14 +44,24 @@ public final class BranchHoldings {
 
     /** The consumers let go of what was collected, and the branch holds it. */
     public void takeOver(Settling acknowledged) {
+        takeOverKeepingLeases(acknowledged);
+        closeKeys(acknowledged.logged(), acknowledged.soft());
+        closeResumedGroups();
+    }
+
+    /** Like {@link #takeOver}, but the consumers keep their message groups, as they do during a local transaction. */
+    public void takeOverKeepingLeases(Settling acknowledged) {
         logged.addAll(acknowledged.logged());
         soft.addAll(acknowledged.soft());
         softIndex = null;
         acknowledged.addLastOfEach(last);
         if (!last.isEmpty()) dispatcher.branchKeys().addUnlogged(this);
         acknowledged.releaseHolders(false);
-        closeKeys(acknowledged.logged(), acknowledged.soft());
-        closeResumedGroups();
+    }
+
+    /** Stops the delivery of its message groups until the branch ends. */
+    public void closeGroups() {
+        closeKeys(logged, soft);
     }
 
     /** Returns the places of its messages in a subscription. Their groups are closed again when the next work ends. */

@@ -16,6 +16,7 @@ import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
@@ -24,6 +25,7 @@ import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SeekRequest;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.broker.transaction.Branches;
+import org.larchmq.broker.transaction.CrossShardTransactions;
 import org.larchmq.broker.transaction.SessionTransactions;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
@@ -51,6 +53,7 @@ public final class OpenSession implements BrokerSession {
     private final SessionSettlements settlements;
     private final SessionTransactions transactions;
     private final Branches branches;
+    private final CrossShardTransactions crossShard;
     private final Halves halves;
 
     OpenSession(Rooms rooms, Sessions sessions, Client client) {
@@ -68,6 +71,7 @@ public final class OpenSession implements BrokerSession {
         this.settlements = new SessionSettlements(rooms.consumers(), consumers, client.output());
         this.transactions = new SessionTransactions(rooms.transactions(), client, destinations, consumers, settlements);
         this.branches = rooms.branches();
+        this.crossShard = rooms.crossShard();
         this.halves = rooms.halves();
     }
 
@@ -274,7 +278,15 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void outcome(int requestId, long producerId, long transactionId, long sentSince) {
         long before = begin();
-        transactions.outcome(requestId, producerId, transactionId, sentSince);
+        transactions.outcome(requestId, producerId, transactionId, sentSince, crossShard::whenDecisionsAreFlushed);
+        end(before);
+    }
+
+    @Override
+    public void crossShard(int requestId, CrossShardRequest request) {
+        long before = begin();
+        crossShard.handle(transactions, requestId, request);
+        consumers.forgetEmptyHanded();
         end(before);
     }
 
@@ -401,6 +413,7 @@ public final class OpenSession implements BrokerSession {
         consumers.ended();
         branches.ended(transactions);
         transactions.ended();
+        crossShard.ended(client);
         halves.ended(client);
         destinations.ended();
         destinations.guard().ended();

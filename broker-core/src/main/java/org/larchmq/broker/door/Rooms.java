@@ -12,6 +12,7 @@ import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Sends;
 import org.larchmq.broker.topology.Topology;
 import org.larchmq.broker.transaction.Branches;
+import org.larchmq.broker.transaction.CrossShardTransactions;
 import org.larchmq.broker.transaction.Transactions;
 
 /** The rooms that a session has a part in: a new feature that sessions use is one more here. */
@@ -23,6 +24,7 @@ public record Rooms(
         Consumers consumers,
         Transactions transactions,
         Branches branches,
+        CrossShardTransactions crossShard,
         Halves halves,
         SettingChanges settings,
         Scheduling scheduling,

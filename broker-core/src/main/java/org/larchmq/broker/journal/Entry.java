@@ -16,6 +16,7 @@ public sealed interface Entry
                 SettlementEntry,
                 TransactionEntry,
                 BranchEntry,
+                CrossShardEntry,
                 TopologyEntry,
                 ScheduleEntry,
                 HalfEntry,

@@ -26,6 +26,7 @@ public final class EntryKinds {
                         SettlementEntry.KINDS,
                         TransactionEntry.KINDS,
                         BranchEntry.KINDS,
+                        CrossShardEntry.KINDS,
                         TopologyEntry.KINDS,
                         ScheduleEntry.KINDS,
                         HalfEntry.KINDS,

@@ -12,6 +12,7 @@ import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.CrossShardId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
@@ -60,6 +61,8 @@ public final class BranchListing {
         for (AckList.Part part : branch.acknowledged().parts())
             consumed += part.queueOffsets().offsets();
         String outcome = branch.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (branch.outcome() == PreparedBranch.Outcome.PREPARED && CrossShardId.isPart(branch.id()))
+            outcome = "cross-shard";
         return new TransactionView(
                 branch.id().toString(),
                 outcome,

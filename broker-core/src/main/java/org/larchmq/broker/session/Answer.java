@@ -1,7 +1,9 @@
 package org.larchmq.broker.session;
 
 import java.util.List;
+import java.util.Set;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.CrossShardId.Part;
 import org.larchmq.message.ErrorCode;
 
 /** What the broker answers to a request. A protocol finds its own words for each. */
@@ -53,6 +55,9 @@ public sealed interface Answer {
 
     /** What a consumer must ask for to resume a durable subscription. */
     record SubscriptionFound(ConsumerRequest.Source source, ConsumerRequest.Terms terms) implements Answer {}
+
+    /** The parts of a cross-shard transaction that wait on this shard for their commit. */
+    record PreparedParts(Set<Part> parts) implements Answer {}
 
     /** The branch is rolled back, so that what was asked of it cannot be. */
     record BranchRolledBack(String why, boolean isTimedOut) implements Answer {}

@@ -166,6 +166,9 @@ public interface BrokerSession {
     /** Tells what became of a commit whose answer was lost. One that is not committed never will be. */
     void outcome(int requestId, long producerId, long transactionId, long sentSince);
 
+    /** Runs a step of a commit across shards. A requestId of 0 wants no answer to a step after the decision. */
+    void crossShard(int requestId, CrossShardRequest request);
+
     // ---- branches of distributed transactions
 
     void startBranch(int requestId, BranchStart start);

@@ -63,6 +63,7 @@ import org.larchmq.broker.topology.Topology;
 import org.larchmq.broker.trace.TracePublisher;
 import org.larchmq.broker.transaction.BranchReturns;
 import org.larchmq.broker.transaction.Branches;
+import org.larchmq.broker.transaction.CrossShardTransactions;
 import org.larchmq.broker.transaction.Transactions;
 import org.larchmq.broker.upkeep.Checkpointer;
 import org.larchmq.broker.upkeep.CleanStop;
@@ -97,6 +98,7 @@ public final class Shard {
     private final ExpirySweep expiry;
     private final ForwardedExpiry forwardedExpiry;
     private final Halves halves;
+    private final CrossShardTransactions crossShard;
     private final Timings timings;
     private final Supplier<Administrator> administration;
     private Administrator administrator; // guarded by this
@@ -186,6 +188,7 @@ public final class Shard {
         });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
         this.halves = rooms.halves();
+        this.crossShard = rooms.crossShard();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
         rooms.sends().onKeepingLog(idle::watch);
         rooms.transactions().onKeepingLog(idle::watch);
@@ -221,6 +224,7 @@ public final class Shard {
         Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
         Guard guard = new Guard(core, settings.authenticator().access(), backlogs, destinationPolicy);
         Finder finder = new Finder(core, dispatcher, destinationPolicy, checkpointer.indexer(), traces);
+        Branches branches = new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed));
         return new Rooms(
                 core,
                 guard,
@@ -228,7 +232,8 @@ public final class Shard {
                 new Sends(core, admission, writer, delayed, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 transactions,
-                new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed)),
+                branches,
+                new CrossShardTransactions(transactions, branches, sharding.directory(), sharding.calls()),
                 new Halves(core, settings.transactional(), admission, delayed, redeliveryRules, deduplicator),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
                 new Scheduling(core, delayed, guard),
@@ -248,6 +253,7 @@ public final class Shard {
         retention.applyToAll();
         delayed.start();
         halves.begin();
+        crossShard.resume();
         expiry.begin();
         forwardedExpiry.schedule();
         backlogs.begin();

@@ -81,7 +81,7 @@ public final class ShardCalls {
     }
 
     /** Waits for the flush as well: with store.flush=async, a power loss must not take back what another shard has acted on. */
-    void whenDurable(Runnable then) {
+    public void whenDurable(Runnable then) {
         long offset = core.log().endOffset();
         core.cycle().whenCommitted(null, () -> whenFlushed(offset, then));
         core.cycle().schedule();

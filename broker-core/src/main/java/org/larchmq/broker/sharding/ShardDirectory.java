@@ -42,6 +42,11 @@ public final class ShardDirectory {
         return shards.size() > 1;
     }
 
+    /** Whether a standalone broker runs on a shard's data, so that the other shards exist but are not listed. */
+    public boolean isDetached() {
+        return !isSharded() && ShardRecords.shards(records).size() > 1;
+    }
+
     /** Main first, then by name. Never empty. */
     public List<ShardInfo> shards() {
         return shards;

@@ -67,6 +67,7 @@ public final class HeadComparison {
             lines.add("branch " + branch.id() + " " + branch.outcome() + " with "
                     + branch.staged().size() + " messages");
         }
+        state.crossShard().unconfirmed().forEach((id, left) -> lines.add("cross-shard commit " + id + " " + left));
         return lines;
     }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.journal.BranchEntry;
+import org.larchmq.broker.journal.CrossShardEntry;
 import org.larchmq.broker.journal.DeduplicationEntry;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.FirstOffset;
@@ -45,6 +46,7 @@ public final class ShardState implements StateMachine {
     private final PreparedBranches branches = new PreparedBranches();
     private final OpenTransactions openTransactions = new OpenTransactions(branches);
     private final DuplicateDetection duplicates = new DuplicateDetection(Producers.LIMIT);
+    private final CrossShardDecisions crossShard = new CrossShardDecisions(duplicates);
     private final LargeMessages large = new LargeMessages();
     private final Outcomes outcomes = new Outcomes(() -> cluster() != null);
     private final DeduplicationWindows windows =
@@ -86,6 +88,7 @@ public final class ShardState implements StateMachine {
                 openTransactions,
                 duplicates,
                 branches,
+                crossShard,
                 topology,
                 retentions,
                 settings,
@@ -109,6 +112,7 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof TransactionEntry transaction) decisions.apply(physicalOffset, transaction);
         else if (entry instanceof BranchEntry branch) decisions.apply(branch);
         else if (entry instanceof TopologyEntry change) apply(physicalOffset, change);
+        else if (entry instanceof CrossShardEntry decision) crossShard.apply(decision);
         else if (entry instanceof ScheduleEntry due) schedule.apply(physicalOffset, due);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
@@ -345,6 +349,11 @@ public final class ShardState implements StateMachine {
     /** The prepared branches of distributed transactions. */
     public PreparedBranches branches() {
         return branches;
+    }
+
+    /** The cross-shard commits that this shard has decided and that participants have not confirmed. */
+    public CrossShardDecisions crossShard() {
+        return crossShard;
     }
 
     /** What is staged. */

@@ -20,6 +20,7 @@ import org.larchmq.broker.state.PreparedBranch.Outcome;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.CrossShardId;
 import org.larchmq.message.ErrorCode;
 
 /**
@@ -37,6 +38,7 @@ public final class Branches {
     private final BranchShares shares;
     private final OpenBranches open;
     private final PreparedDecisions decisions;
+    private final CrossShardParts parts;
     private final ShardState state;
     private final Journal journal;
     private final CommitCycle cycle;
@@ -46,6 +48,7 @@ public final class Branches {
         this.shares = new BranchShares(room.shard.state().branches());
         this.open = new OpenBranches(room, returns, shares);
         this.decisions = new PreparedDecisions(room, returns, shares);
+        this.parts = new CrossShardParts(room, returns, shares, decisions);
         this.state = room.shard.state();
         this.journal = room.shard.journal();
         this.cycle = room.shard.cycle();
@@ -54,6 +57,10 @@ public final class Branches {
     /** Those that are at work, and those that are prepared. */
     public int count() {
         return open.size() + state.branches().size();
+    }
+
+    CrossShardParts parts() {
+        return parts;
     }
 
     // ---- work
@@ -107,6 +114,14 @@ public final class Branches {
 
     private OpenBranch begun(SessionTransactions session, int requestId, BranchId id, int timeoutMillis) {
         Client client = session.client();
+        if (CrossShardId.isPart(id)) {
+            refuse(
+                    client,
+                    requestId,
+                    ErrorCode.XA_PROTOCOL,
+                    "the format id of branch " + id + " is reserved for cross-shard commits");
+            return null;
+        }
         if (open.find(id) != null || state.branches().find(id) != null) {
             refuse(client, requestId, ErrorCode.XA_DUPLICATE, "branch " + id + " already exists");
             return null;
@@ -219,6 +234,18 @@ public final class Branches {
         doneWhenCommitted(client, requestId);
     }
 
+    /** Turns a branch into the parts of a cross-shard transaction. Returns false if the request was refused. */
+    boolean prepareAs(SessionTransactions session, int requestId, BranchId id, CrossShardId transaction) {
+        OpenBranch branch = endable(session.client(), requestId, id);
+        if (branch == null) return false;
+        try {
+            parts.prepare(session, transaction, branch.staged, branch.holdings);
+        } finally {
+            open.forget(branch);
+        }
+        return true;
+    }
+
     public void commit(Client client, int requestId, BranchId id, boolean isOnePhase) {
         PreparedBranch prepared = prepared(client, id);
         if (prepared == null && isOnePhase) {
@@ -299,6 +326,7 @@ public final class Branches {
         boolean isAll = true;
         for (PreparedBranch branch : state.branches().all()) {
             if (branch.transactionId() <= after || !mayDecide(client, branch.user())) continue;
+            if (CrossShardId.isPart(branch.id())) continue;
             isAll = found.size() < RECOVERED_AT_ONCE;
             if (!isAll) break;
             found.add(branch.id());
@@ -346,6 +374,7 @@ public final class Branches {
     }
 
     private PreparedBranch prepared(Client client, BranchId id) {
+        if (CrossShardId.isPart(id) && !client.user().equals(Authenticator.OPERATOR)) return null;
         PreparedBranch branch = state.branches().find(id);
         return branch != null && mayDecide(client, branch.user()) ? branch : null;
     }

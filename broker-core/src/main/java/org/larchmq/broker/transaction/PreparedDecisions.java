@@ -35,14 +35,13 @@ final class PreparedDecisions {
     }
 
     void prepare(OpenBranch branch) {
-        journal.append(new BranchPrepared(
-                branch.staged.logId(room.numbers),
-                branch.id,
-                branch.user,
-                room.shard.clock().currentTimeMillis(),
-                branch.holdings.logged()));
-        branch.holdings.prepared();
-        if (branch.holdings.hasSoft()) soft.put(branch.id, branch.holdings);
+        prepare(branch.staged.logId(room.numbers), branch.id, branch.user, branch.holdings);
+    }
+
+    void prepare(long logId, BranchId id, String user, BranchHoldings holdings) {
+        journal.append(new BranchPrepared(logId, id, user, room.shard.clock().currentTimeMillis(), holdings.logged()));
+        holdings.prepared();
+        if (holdings.hasSoft()) soft.put(id, holdings);
     }
 
     /** @param isHeuristic whether an administrator decides in place of the transaction manager */

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.consume.SessionConsumers;
 import org.larchmq.broker.consume.SessionSettlements;
@@ -23,6 +24,7 @@ import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.SessionOutput;
@@ -30,6 +32,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Remembered;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.topology.SessionDestinations;
+import org.larchmq.message.CrossShardId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.io.StoreException;
@@ -163,6 +166,32 @@ public final class SessionTransactions {
         cycle.schedule();
     }
 
+    /** Prepares a transaction as the parts of a cross-shard one. Returns false if the request was refused. */
+    boolean prepareAs(
+            int requestId, CrossShardRequest.LocalWork work, Long namedBy, CrossShardId id, CrossShardParts parts) {
+        Settling settling = settlements.collect(work.acknowledged());
+        OpenTransaction transaction = open.getOrDefault(work.transactionId(), OpenTransaction.local());
+        Messages messages = work.messages();
+        Answer.Refused refused = whyNot(work.transactionId(), transaction, namedBy, settling, messages);
+        if (refused == null) refused = parts.overQuota(this, messages);
+        if (refused != null) {
+            rollBack(work.transactionId());
+            output.answered(requestId, refused);
+            return false;
+        }
+        if (messages.count() > 0) {
+            open.put(work.transactionId(), transaction); // so that it ends with the session if the log fills up now
+            long logId = transaction.logId(room.numbers);
+            transaction.add(
+                    messages.count(), messages.bytes(), room.shard.clock().nanoTime());
+            room.shares().staged(client.user(), share, logId, messages.count(), messages.bytes());
+            messages.forEach((number, message) -> room.writer.stage(client, logId, number, message));
+        }
+        open.remove(work.transactionId());
+        parts.prepare(this, id, transaction, parts.hold(settling));
+        return true;
+    }
+
     /** Null when the transaction can be committed. */
     private Answer.Refused whyNot(
             long transactionId, OpenTransaction transaction, Long namedBy, Settling settling, Messages messages) {
@@ -262,7 +291,7 @@ public final class SessionTransactions {
     }
 
     /** Tells what became of a transaction. One that is not committed never will be. */
-    public void outcome(int requestId, long producerId, long transactionId, long sentSince) {
+    public void outcome(int requestId, long producerId, long transactionId, long sentSince, Executor replies) {
         Remembered memory = state.duplicates().remembersTransaction(producerId, transactionId, sentSince);
         if (memory == Remembered.NOT_STORED) {
             room.writer.appendFor(client, producerId, new TransactionsFenced(producerId, transactionId));
@@ -272,7 +301,7 @@ public final class SessionTransactions {
             case NOT_STORED -> Answer.Fact.NOT_COMMITTED;
             case FORGOTTEN -> Answer.Fact.FORGOTTEN;
         };
-        cycle.whenCommitted(output, () -> output.answered(requestId, answer));
+        cycle.whenCommitted(output, () -> replies.execute(() -> output.answered(requestId, answer)));
         cycle.schedule();
     }
 

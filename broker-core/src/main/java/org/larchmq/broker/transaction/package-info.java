@@ -5,6 +5,8 @@
  * org.larchmq.broker.transaction.PreparedDecisions} for a prepared branch. When that entry is durable is the commit
  * package's business.
  *
+ * <p>{@link org.larchmq.broker.transaction.CrossShardTransactions} commits a transaction on several shards.
+ *
  * <p>Called by: the door and administration. Calls: send, consume, delivery, journal, state. Threads: the shard's loop
  * only. Start reading at {@link org.larchmq.broker.transaction.SessionTransactions}, then {@link
  * org.larchmq.broker.transaction.Branches}.

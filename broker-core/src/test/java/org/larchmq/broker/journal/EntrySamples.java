@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.larchmq.broker.journal.BranchEntry.BranchCommitted;
 import org.larchmq.broker.journal.BranchEntry.BranchForgotten;
@@ -44,6 +45,8 @@ import org.larchmq.broker.journal.TransactionEntry.TransactionNamed;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.CrossShardId.Part;
+import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -98,6 +101,8 @@ public final class EntrySamples {
                 new SubscriptionCreated(8, 7, new Terms("", "eu", true, false, "a > 1")),
                 new SubscriptionCreated(9, 7, new Terms("client", "eu", false, true, "")),
                 new SubscriptionDeleted(8),
+                new CrossShardEntry.CrossShardDecided(5, new UUID(1, 2), List.of(new Participant("b", Part.SENDS))),
+                new CrossShardEntry.CrossShardConfirmed(new Participant("b", Part.RECEIVES), List.of(new UUID(1, 2))),
                 new RetentionEntry.RetentionStarted(7, 9, 1L << 41),
                 new RetentionEntry.RetentionStopped(7),
                 new RetentionEntry.RetentionTrimmed(

@@ -19,6 +19,7 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
+import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.HalfRequest;
@@ -384,6 +385,17 @@ public final class SimulatedClient implements SessionOutput {
 
     public void outcome(long producerId, long transactionId, long sentSince, Consumer<Reply> then) {
         session.outcome(request(then), producerId, transactionId, sentSince);
+    }
+
+    public void crossShard(CrossShardRequest step, Consumer<Reply> then) {
+        session.crossShard(request(then), step);
+    }
+
+    /** The arguments of {@link #commit}, for a commit across shards. */
+    public CrossShardRequest.LocalWork work(
+            long transactionId, List<Integer> handles, List<byte[]> messages, long[]... ranges) {
+        handles.forEach(this::introduce);
+        return new CrossShardRequest.LocalWork(transactionId, deliveriesOf(ranges), new Sent(handles, messages));
     }
 
     // ---- distributed transactions

@@ -3,8 +3,10 @@ package org.larchmq.broker.state;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
+import org.larchmq.broker.journal.CrossShardEntry;
 import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
@@ -18,6 +20,8 @@ import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.CrossShardId.Part;
+import org.larchmq.message.CrossShardId.Participant;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 
@@ -38,6 +42,8 @@ final class FullState {
         shard.stage(1_000, orders);
         shard.stage(1_001, orders);
         shard.apply(new BranchPrepared(1_001, new BranchId(2, new byte[1], new byte[0]), "alice", 5, new AckList()));
+        shard.apply(new CrossShardEntry.CrossShardDecided(
+                1_002, new UUID(1, 2), List.of(new Participant("b", Part.SENDS))));
         HalfTerms half = new HalfTerms(0, 1, 5, 0, 6, "shop", "alice");
         MessageRef message = TestState.message(1L << 40, 4, MessageLayout.FLAG_PERSISTENT, 0, 0);
         shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));

@@ -3,6 +3,7 @@ package org.larchmq.protocol.larch;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.Reply;
 import org.larchmq.wire.Frames.TransactionOutcome;
@@ -30,6 +31,8 @@ final class AnswerFrames {
         if (answer instanceof Answer.Opened opened) return ok(requestId, opened.destination(), opened.name());
         if (answer instanceof Answer.Subscribed open) return ok(requestId, valueOf(open.fact()), open.resumeToken());
         if (answer instanceof Answer.Report report) return ok(requestId, report.isLast() ? 0 : 1, report.lines());
+        if (answer instanceof Answer.PreparedParts left)
+            return ok(requestId, CrossShardFrame.replyValue(left.parts()), "");
         if (answer instanceof Answer.BranchRolledBack branch) {
             long value = branch.isTimedOut() ? XaFrames.TIMED_OUT : 0;
             return new Reply(requestId, ErrorCode.XA_ROLLED_BACK, branch.why(), value, "");

@@ -60,7 +60,8 @@ final class Requests {
             case RETURN, RETURN_SAYING, SEEN -> settlements.read(session, type, in);
             case CREDIT, ASK, CLAIM_GROUPS, DRAIN, CREATE_CONSUMER, CLOSE_CONSUMER, BROWSE, UNSUBSCRIBE ->
                 consumers.read(session, type, in);
-            case COMMIT, COMMIT_NAMED, ROLLBACK, TRANSACTION_OUTCOME -> transactions.read(session, type, in);
+            case COMMIT, COMMIT_NAMED, ROLLBACK, TRANSACTION_OUTCOME, CROSS_SHARD ->
+                transactions.read(session, type, in);
             case SEND_LARGE, PRODUCER, PRODUCER_CLOSED -> sends.read(session, type, in);
             case OPEN_DESTINATION, RESTORE_DESTINATION, DELETE_DESTINATION -> destinations.read(session, type, in);
             case XA_START, XA_END, XA_PREPARE, XA_COMMIT, XA_ROLLBACK, XA_FORGET, XA_RECOVER ->

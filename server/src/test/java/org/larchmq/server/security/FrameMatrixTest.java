@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -20,8 +21,10 @@ import org.larchmq.broker.access.Role;
 import org.larchmq.broker.access.RuleStore;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.CrossShardId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.HalfFrames;
@@ -245,6 +248,15 @@ class FrameMatrixTest {
                 s -> s.peer.write(out -> XaFrames.encode(FrameType.XA_PREPARE, ID, s.branch(), 0, out));
         Consumer<FrameScript> commit =
                 s -> s.peer.write(out -> XaFrames.encode(FrameType.XA_COMMIT, ID, s.branch(), 0, out));
+        // the other steps need several shards; they check messages as COMMIT does
+        CrossShardId unknown = new CrossShardId(new UUID(1, 2), "main");
+        row(
+                FrameType.CROSS_SHARD,
+                "",
+                "",
+                NOTHING,
+                s -> s.peer.write(
+                        out -> CrossShardFrame.encode(ID, CrossShardFrame.ROLLBACK, unknown, rest -> {}, out)));
         row(FrameType.XA_START, "", "", NOTHING, start);
         row(FrameType.XA_END, "", "send", start, end.andThen(prepare).andThen(commit));
         row(FrameType.XA_PREPARE, "", "", start.andThen(end), prepare);
