@@ -254,8 +254,8 @@ public final class Backlog {
             Lane lane = destination.lane(priority);
             if (lane == null || (meteredPriorities & 1 << priority) != 0) continue;
             meteredPriorities |= 1 << priority;
-            meters.add(new LaneMeter(lane, false, shard.log(), limits.bytes(), observedMillis));
-            meters.add(new LaneMeter(lane, true, shard.log(), limits.bytes(), observedMillis));
+            meters.add(new LaneMeter(lane, false, shard.log(), shard.state(), limits.bytes(), observedMillis));
+            meters.add(new LaneMeter(lane, true, shard.log(), shard.state(), limits.bytes(), observedMillis));
         }
     }
 

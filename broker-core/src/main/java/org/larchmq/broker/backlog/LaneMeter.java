@@ -11,6 +11,7 @@ import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.store.io.StoreError;
@@ -32,6 +33,7 @@ final class LaneMeter {
     private final Lane lane;
     private final boolean inMemory;
     private final CommitLog log;
+    private final ShardState state;
     private final long limitBytes;
     private final SizeEstimate sizes;
     /** For subscriptions with a filter, whose messages need not be of the lane's average size. */
@@ -55,7 +57,8 @@ final class LaneMeter {
     }
 
     /** @param emptyAtMillis a time at which the lane was still empty; 0 if unknown */
-    LaneMeter(Lane lane, boolean inMemory, CommitLog log, long limitBytes, long emptyAtMillis) {
+    LaneMeter(Lane lane, boolean inMemory, CommitLog log, ShardState state, long limitBytes, long emptyAtMillis) {
+        this.state = state;
         this.lane = lane;
         this.inMemory = inMemory;
         this.log = log;
@@ -174,6 +177,7 @@ final class LaneMeter {
         long storedAt =
                 inMemory ? MessageLayout.timestampMillis(stored, at) : EntryTime.millis(stored, stored.position());
         long since = Math.max(storedAt, MessageLayout.deliveryTimeMillis(stored, at));
+        if (!inMemory) since = Math.max(since, state.arrivedNotBeforeMillis(lane, queueOffset));
         lastRead = new Facts(queueOffset, bytes, inMemory ? 0 : size, since);
         return lastRead;
     }

@@ -19,13 +19,15 @@ final class Queues {
     private final Directory directory;
     private final ConsumeQueueStore store;
     private final MemoryBudget budget;
+    private final LateArrivals arrivals;
     private final UncommittedRows uncommitted = new UncommittedRows();
     private final ExpiringLanes expiring = new ExpiringLanes();
     private long emptyPlaces;
     private long entryOffset;
     private long entryMillis;
 
-    Queues(Directory directory, ConsumeQueueStore store, MemoryBudget budget) {
+    Queues(Directory directory, ConsumeQueueStore store, MemoryBudget budget, LateArrivals arrivals) {
+        this.arrivals = arrivals;
         this.directory = directory;
         this.store = store;
         this.budget = budget;
@@ -92,6 +94,7 @@ final class Queues {
     void beforeEntry(long physicalOffset, long timestampMillis) {
         entryOffset = physicalOffset;
         entryMillis = timestampMillis;
+        arrivals.beforeEntry(physicalOffset, timestampMillis);
     }
 
     /**
@@ -126,6 +129,7 @@ final class Queues {
         if (mayExpire) expiring.note(lane, place, message.expirationMillis);
         if (message.isVolatile || !destination.hasDurableSubscriptions()) lane.overflowed();
         retain(destination, message, place);
+        arrivals.arrived(lane, place, message.physicalOffset, entryMillis);
         uncommitted.appended(lane);
         destination.count(Traffic.Event.IN, 1);
         directory.markChanged(destination);

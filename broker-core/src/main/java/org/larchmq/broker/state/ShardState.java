@@ -10,6 +10,7 @@ import org.larchmq.broker.journal.BranchEntry;
 import org.larchmq.broker.journal.CrossShardEntry;
 import org.larchmq.broker.journal.DeduplicationEntry;
 import org.larchmq.broker.journal.Entry;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.HalfEntry;
@@ -37,6 +38,8 @@ public final class ShardState implements StateMachine {
     private static final long SCHEDULE_PAGES = -1;
 
     private final Directory directory = new Directory();
+    private final LateArrivals arrivals =
+            new LateArrivals(directory, () -> cluster() == null || cluster().featureLevel() >= FeatureLevel.V2);
     private final Queues queues;
     private final Cursors cursors;
     private final SubscriptionResumption resumption;
@@ -71,7 +74,7 @@ public final class ShardState implements StateMachine {
     public ShardState(ConsumeQueueStore store, MemoryBudget budget, boolean skipSnapshots) {
         this.budget = budget;
         this.skipSnapshots = skipSnapshots;
-        this.queues = new Queues(directory, store, budget);
+        this.queues = new Queues(directory, store, budget, arrivals);
         this.resumption = new SubscriptionResumption(directory, queues);
         this.cursors = new Cursors(directory, queues);
         this.schedule = new Schedule(directory, queues, store.contentPages(SCHEDULE_PAGES), outcomes);
@@ -91,6 +94,7 @@ public final class ShardState implements StateMachine {
                 crossShard,
                 topology,
                 retentions,
+                arrivals,
                 settings,
                 settings.access(),
                 metadata,
@@ -376,6 +380,11 @@ public final class ShardState implements StateMachine {
     /** Where the next logged message of a destination and priority goes; 0 when the destination is not there. */
     public long nextQueueOffset(int destinationId, int priority) {
         return queues.nextPlace(destinationId, priority);
+    }
+
+    /** A time before which a logged message had not entered its lane, in ms since 1970; 0 if only its store time is known. */
+    public long arrivedNotBeforeMillis(Lane lane, long queueOffset) {
+        return arrivals.notBeforeMillis(lane, queueOffset);
     }
 
     /** Rows that consumers do not see before their batch is committed. */

@@ -23,7 +23,7 @@ class LaneMeterTest extends OrdersQueue {
     }
 
     private LaneMeter meter(boolean persistent, long limitBytes) {
-        return new LaneMeter(orders().lane(4), !persistent, broker.shard.log(), limitBytes, 0);
+        return new LaneMeter(orders().lane(4), !persistent, broker.shard.log(), broker.shard.state(), limitBytes, 0);
     }
 
     private long bytesFrom(long queueOffset, LaneMeter meter) {

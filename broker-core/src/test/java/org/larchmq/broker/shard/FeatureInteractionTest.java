@@ -10,7 +10,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.KeyOwner;
 import org.larchmq.broker.delivery.KeyCounts;
 import org.larchmq.broker.session.OnReturn;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 
 /** Features that must keep working when they are combined. */
 class FeatureInteractionTest extends OrdersQueue {
@@ -123,6 +125,34 @@ class FeatureInteractionTest extends OrdersQueue {
         pass(4_000);
         assertThat(orders().unsettledMessages()).isOne();
         assertThat(trySend(message())).isEqualTo(ErrorCode.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"xa,false", "xa,true", "half,false", "half,true"})
+    void lateCommitKeepsItsArrivalTimeAcrossARestart(String kind, boolean crashes) {
+        subscriber("billing", true, 0);
+        set("limit.whenFull", "drop-oldest");
+        set("limit.age", "10s");
+        List<byte[]> messages = List.of(message().encode(9, clock.currentTimeMillis()));
+        if (kind.equals("xa")) {
+            BranchId branch = new BranchId(1, new byte[1], new byte[0]);
+            succeed(then -> producer.startBranch(branch, false, 1, 0, then));
+            succeed(then -> producer.endBranch(branch, false, List.of(orders().id()), messages, then));
+            succeed(then -> producer.prepareBranch(branch, then));
+            pass(20_000);
+            commit(branch);
+        } else {
+            succeed(then -> producer.prepareHalf("shop", orders().id(), messages, then));
+            pass(20_000);
+            admin("transactions commit " + MessageLayout.messageId(7, 9));
+        }
+        pass(5_000);
+        if (crashes) losePower();
+        else restart();
+        pass(3_000);
+        assertThat(orders().unsettledMessages()).isOne();
+        pass(4_000);
+        assertThat(orders().unsettledMessages()).isZero();
     }
 
     @ParameterizedTest

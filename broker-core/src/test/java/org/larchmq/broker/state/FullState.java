@@ -7,6 +7,7 @@ import java.util.UUID;
 import org.larchmq.broker.journal.AckList;
 import org.larchmq.broker.journal.BranchEntry.BranchPrepared;
 import org.larchmq.broker.journal.CrossShardEntry;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
@@ -18,6 +19,7 @@ import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.broker.journal.TransactionEntry;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.CrossShardId.Part;
@@ -44,13 +46,17 @@ final class FullState {
         shard.apply(new BranchPrepared(1_001, new BranchId(2, new byte[1], new byte[0]), "alice", 5, new AckList()));
         shard.apply(new CrossShardEntry.CrossShardDecided(
                 1_002, new UUID(1, 2), List.of(new Participant("b", Part.SENDS))));
+        shard.stage(1_003, orders);
+        shard.state.beforeEntry(shard.logEnd(), 60_000); // a late commit
+        shard.apply(new TransactionEntry.TransactionCommitted(1_003, List.of(), new AckList()));
         HalfTerms half = new HalfTerms(0, 1, 5, 0, 6, "shop", "alice");
         MessageRef message = TestState.message(1L << 40, 4, MessageLayout.FLAG_PERSISTENT, 0, 0);
         shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));
         shard.apply(new SettingChanged("queue://orders", "ordering", "none"));
         shard.apply(new AccessChanged("rules/whole", "yes"));
         shard.apply(new SettingEntry.MetadataChanged(1, 2, new TreeMap<>(Map.of("key", new byte[1]))));
-        shard.apply(new ClusterChanged(3, 1, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of(), "a=1"));
+        shard.apply(new ClusterChanged(
+                3, FeatureLevel.V2, List.of(new ClusterChanged.Voter(1, "a:5684")), List.of(), "a=1"));
         return shard;
     }
 
