@@ -79,6 +79,7 @@
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-upgrade</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-spring-boot-starter</artifactId><version>${project.version}</version></dependency>

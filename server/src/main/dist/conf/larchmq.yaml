@@ -211,6 +211,9 @@ cluster:
   ## none: the broker is standalone.
   # name: none
 
+  ## The shard that this broker replicates. none: the shard main.
+  # shard: none
+
   ## Seed brokers, as HOST:PORT, through which this broker discovers the cluster. none: no seeds.
   # seeds: none
 

@@ -2,7 +2,6 @@ package org.larchmq.broker;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,22 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.larchmq.broker.commit.Flusher;
-import org.larchmq.broker.journal.EntryKinds;
-import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
-import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.upkeep.LogOpening;
-import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.member.CannotJoin;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Directory;
-import org.larchmq.cluster.member.Member;
 import org.larchmq.cluster.member.Workplace;
 import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.protocol.connection.ProtocolServer;
@@ -68,7 +61,7 @@ public final class Broker implements AutoCloseable {
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final Host host = new Host() {
+    private final ClusterNode.Events host = new ClusterNode.Events() {
         @Override
         public void failed(RuntimeException cause) {
             LOG.error("LMQ101 The broker is stopping: {}", cause.getMessage());
@@ -76,13 +69,19 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public void opened(ShardState state) {
-            rules.opened(state);
+        public void serves(ShardRuntime shard) {
+            runtime = shard;
+            if (shard != null) startScrub(shard);
         }
 
         @Override
-        public void applied() {
-            rules.look();
+        public void removed(String why) {
+            removed.complete(why);
+        }
+
+        @Override
+        public void ended(Throwable cause) {
+            Broker.this.ended(cause);
         }
     };
     private boolean stoppedInOrder; // guarded by this
@@ -98,8 +97,7 @@ public final class Broker implements AutoCloseable {
     private ExecutorService checkpointThread;
     private ExecutorService spaceThread;
     private volatile ShardRuntime runtime; // null while another broker of the cluster serves clients
-    private Member member; // null for a broker that stands alone
-    private ClusterRules rules; // null for a broker that stands alone
+    private ClusterNode node; // null for a broker that stands alone
     private ClientPorts clients;
     private Endpoint endpoint;
     private List<ProtocolPort> protocolPorts = List.of();
@@ -272,43 +270,8 @@ public final class Broker implements AutoCloseable {
         endpoint = newEndpoint();
         Workplace place = new Workplace(
                 disk, Clock.system(), Randomness.secure(), loop, flushThread, checkpointThread, spaceThread);
-        ClusterFront front = new ClusterFront(endpoint, host, this::serves, removed::complete, this::ended);
-        member = new Member(cluster, settings, place, shardLoop, front);
-        try {
-            member.listen(clients.port(), clients.tlsPort(), new Release(VERSION, EntryKinds.featureLevel()));
-        } catch (IOException e) {
-            throw new BrokerStartException(
-                    "cannot listen on port " + cluster.port() + " for replication: " + e.getMessage()
-                            + ". Remedy: choose another port with cluster.port",
-                    e);
-        }
-        clients.checkRenewalsWith(member::checkRenewal);
-        rules = new ClusterRules(loop, () -> runtime);
-        rules.takeOver(settings.authenticator().access());
-        new LoopTasks(shardLoop, this::ended).executeEvery(rules::look, ClusterRules.LOOK_MILLIS);
-        var protocols =
-                new ProtocolServer(endpoint, new TunnelTransport(member, front::leader), clients.protocolListeners());
-        member.tunnels().serve(protocols::acceptRelayed);
-        member.begin().get();
-        protocols.start();
-        if (!directory.hasCurrentFormat()) loop.execute(this::upgradeFormatWithCluster);
-    }
-
-    /**
-     * A member keeps its data format, and can be rolled back, until the cluster's feature level is raised. The marker may
-     * lag behind the log: an older release also refuses the level in the log.
-     */
-    private void upgradeFormatWithCluster() {
-        if (closing.get()) return;
-        if (member.committedFeatureLevel() >= FeatureLevel.V2) directory.upgradeFormat();
-        else loop.executeLater(this::upgradeFormatWithCluster, 1000);
-    }
-
-    private void serves(ShardRuntime shard) {
-        if (shard == runtime) return;
-        runtime = shard;
-        rules.look();
-        if (shard != null) startScrub(shard);
+        node = new ClusterNode(settings, cluster, place, shardLoop, endpoint, host);
+        node.join(clients, directory, VERSION);
     }
 
     private void watchLimits() {
@@ -356,7 +319,7 @@ public final class Broker implements AutoCloseable {
     private void endShard(RuntimeException cause) {
         ShardRuntime running = runtime;
         // a request may report damage after its leader has begun to rebuild
-        boolean isRebuilt = member != null
+        boolean isRebuilt = node != null
                 && cause instanceof StoreException known
                 && known.error().isRebuildable();
         if (running != null) running.shard().fail(cause);
@@ -395,6 +358,11 @@ public final class Broker implements AutoCloseable {
 
     Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** Null unless this broker is a leader. */
+    ShardRuntime runtime() {
+        return runtime;
     }
 
     BrokerDoor door() {
@@ -447,13 +415,13 @@ public final class Broker implements AutoCloseable {
                 endpoint,
                 loop,
                 () -> runtime,
-                member,
+                node == null ? null : node.member(),
                 settings.authenticator().access().audit());
     }
 
     /** Where other brokers of the cluster reach this one, as host:port. */
     public String clusterAddress() {
-        return member.address();
+        return node.member().address();
     }
 
     /** Like {@link #stop()}, but no interrupt cuts it short, and only the log says whether everything was kept. */
@@ -479,7 +447,7 @@ public final class Broker implements AutoCloseable {
         if (!closing.compareAndSet(false, true)) return stoppedInOrder;
         boolean orderly = false;
         try {
-            orderly = member == null ? stopAlone() : leaveCluster();
+            orderly = node == null ? stopAlone() : leaveCluster();
         } catch (InterruptedException e) {
             orderly = false;
             LOG.error("LMQ303 Graceful shutdown was interrupted; the next start runs crash recovery");
@@ -503,9 +471,9 @@ public final class Broker implements AutoCloseable {
 
     /** Clients are sent to the next leader before their connections are closed. */
     private boolean leaveCluster() throws InterruptedException, ExecutionException {
-        boolean kept = await(member.leave(), "for the leadership transfer");
+        boolean kept = await(node.leave(), "for the leadership transfer");
         endpoint.close();
-        member.close().get();
+        node.member().close().get();
         shutDown(flushThread, "for the last flush");
         shutDown(checkpointThread, "for the checkpoint that is being written");
         return kept;
@@ -534,7 +502,7 @@ public final class Broker implements AutoCloseable {
         if (runtime != null) runtime.scrub().stop();
         try {
             if (opening != null) Network.close(opening);
-            if (member != null) member.closeFiles();
+            if (node != null) node.member().closeFiles();
             else if (runtime != null) closeStore();
             return true;
         } catch (RuntimeException e) {

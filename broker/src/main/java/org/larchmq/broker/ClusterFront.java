@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.Card;
@@ -28,6 +29,7 @@ final class ClusterFront implements Front {
     private final Consumer<String> removed;
     private final Consumer<Throwable> ended;
     private Card leader;
+    private Runnable awaitingMetadata; // null unless a new shard leads here and has no copy yet
 
     /** @param serving told which shard serves clients here; null for none. @param removed told why this broker is to stop */
     ClusterFront(
@@ -46,10 +48,23 @@ final class ClusterFront implements Front {
     @Override
     public void serve(ShardRuntime shard, Standing standing) {
         serving.accept(shard);
+        awaitingMetadata = null;
+        Sharding sharding = shard.shard().sharding();
+        if (!sharding.directory().isMain() && sharding.metadata().version() == 0) {
+            awaitingMetadata = () -> serve(shard, standing);
+            endpoint.serve(new Serving.Nobody(
+                    "shard '" + sharding.directory().self() + "' is new and waits for shard 'main'"));
+            return;
+        }
         ClusterView view = view(standing, Card::clientAddress);
         // all brokers of a cluster have the same data
         endpoint.serve(new Serving.Here(
                 shard.shard().door(), new UUID(standing.clusterId(), 0), view, view(standing, Card::tlsAddress)));
+    }
+
+    /** Lets clients into a new shard, which now knows users and placement. */
+    void metadataApplied() {
+        if (awaitingMetadata != null) awaitingMetadata.run();
     }
 
     private static ClusterView view(Standing standing, Function<Card, String> port) {
@@ -65,6 +80,7 @@ final class ClusterFront implements Front {
     @Override
     public void follow(Standing standing) {
         leader = standing.leader();
+        awaitingMetadata = null;
         serving.accept(null);
         endpoint.serve(
                 standing.leader() == null

@@ -13,6 +13,7 @@ import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.state.AccessRecords;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -69,11 +70,12 @@ final class ClusterRules implements RuleStore {
     void opened(ShardState state) {
         records = state.settings().access();
         changesSeen = -1;
-        if (first != null) read();
+        read();
     }
 
-    private void read() {
-        if (records == null || records.changes() == changesSeen) return;
+    /** Takes up what the log says, and writes nothing. On the shard's loop. */
+    void read() {
+        if (first == null || records == null || records.changes() == changesSeen) return;
         changesSeen = records.changes();
         saltSecret = RuleRecords.saltSecret(records);
         Optional<AccessRules> found = RuleRecords.read(records);
@@ -96,6 +98,12 @@ final class ClusterRules implements RuleStore {
         if (runtime == null || runtime.shard().isEnding()) {
             done.completeExceptionally(new IllegalStateException(
                     "only the leader of a cluster changes users and roles; `larchmq cluster status` names it"));
+            return;
+        }
+        try {
+            runtime.shard().sharding().metadata().checkChangeable();
+        } catch (ProtocolException e) {
+            done.completeExceptionally(new IllegalStateException(e.getMessage(), e));
             return;
         }
         AccessRules changed;

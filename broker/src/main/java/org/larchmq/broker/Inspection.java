@@ -1,5 +1,6 @@
 package org.larchmq.broker;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,10 @@ import org.larchmq.broker.access.AuditEvent;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.sharding.ShardInfo;
+import org.larchmq.broker.sharding.ShardStatus;
+import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.state.MetadataRecords;
 import org.larchmq.cluster.member.Member;
 import org.larchmq.cluster.status.ClusterReply;
 import org.larchmq.cluster.status.ClusterRequest;
@@ -78,6 +83,36 @@ public final class Inspection {
     public CompletableFuture<byte[]> callLeader(byte[] call) {
         return CompletableFuture.completedFuture(call)
                 .thenComposeAsync(same -> member.relay().call(member.standing().leader(), call), loop::execute);
+    }
+
+    /** The shard whose log this broker has. */
+    public String shardName() {
+        return member == null ? ShardInfo.MAIN : member.shardName();
+    }
+
+    /** All shards, as far as this broker knows. It asks no other broker. */
+    public CompletableFuture<List<ShardStatus>> shards() {
+        return CompletableFuture.supplyAsync(
+                () -> member == null ? sharding().orElseThrow().registry().status() : member.shards(), loop::execute);
+    }
+
+    /** Reads this broker's copy of the metadata on the shard's loop. The result must not refer to it. */
+    public <T> CompletableFuture<T> readMetadata(Function<MetadataRecords, T> reader) {
+        return CompletableFuture.supplyAsync(
+                () -> reader.apply(
+                        member == null ? serving.get().shard().state().metadata() : member.metadata()),
+                loop::execute);
+    }
+
+    /** Empty unless this broker is a leader. Use it only within {@link Administrator#submit}. */
+    public Optional<Sharding> sharding() {
+        return Optional.ofNullable(serving.get()).map(runtime -> runtime.shard().sharding());
+    }
+
+    /** Like {@link #callLeader}, for any shard. Not for a standalone broker. */
+    public CompletableFuture<byte[]> callShard(String shard, byte[] call) {
+        return CompletableFuture.completedFuture(call)
+                .thenComposeAsync(same -> member.callShard(shard, call), loop::execute);
     }
 
     /** Names who answers the calls of other brokers. It is called on the shard's loop. */

@@ -3,9 +3,12 @@ package org.larchmq.cluster;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
@@ -46,6 +49,38 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideOutsideOfPackage("org.jgroups..")
+                .check(classes);
+    }
+
+    @Test
+    void classesOfMemberAndNamingHaveNoCycles() {
+        SliceAssignment topLevelClasses = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().matches("org.larchmq.cluster.(member|naming)")
+                        ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "top-level classes";
+            }
+        };
+        slices().assignedFrom(topLevelClasses).should().beFreeOfCycles().check(classes);
+    }
+
+    /** Simulations run everything else. */
+    @Test
+    void onlyProcessClassesUseTheNetwork() {
+        classes()
+                .that()
+                .resideInAPackage("org.larchmq.cluster.member")
+                .and()
+                .haveNameNotMatching(".*[.](Member|Contacts|ShardAdmission)([$].*)?")
+                .should()
+                .onlyDependOnClassesThat()
+                .haveNameNotMatching("io.netty.*|.*[.](Links|Group|NameService)")
                 .check(classes);
     }
 }

@@ -6,16 +6,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jgroups.JChannel;
 import org.jgroups.View;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.link.Addresses;
 import org.larchmq.cluster.link.MutualTls;
+import org.larchmq.cluster.link.Registration;
 
 /** This broker in the JGroups group of its cluster. Safe from any thread; only {@link #close} waits. */
 public final class Group implements AutoCloseable {
@@ -30,6 +34,8 @@ public final class Group implements AutoCloseable {
     private volatile Sightings sightings;
     private volatile List<String> expected = List.of();
     private volatile int port;
+    private volatile Registration registration; // null before the first
+    private final AtomicBoolean isGreetingDue = new AtomicBoolean();
     private JChannel channel; // on the own thread; null until it is connected
     private View lastView;
     private long calmLooks;
@@ -72,6 +78,45 @@ public final class Group implements AutoCloseable {
         expected = List.copyOf(channels);
     }
 
+    /** Publishes this broker's entry in the name service. */
+    public void register(Registration own) {
+        if (own.equals(registration)) return;
+        registration = own;
+        if (isGreetingDue.getAndSet(true)) return;
+        try {
+            thread.execute(this::greetAfterChange);
+        } catch (RejectedExecutionException closed) {
+            // leaving the view withdraws the registration
+        }
+    }
+
+    /** The entries of the brokers in the view. */
+    public List<Registration> registrations() {
+        return sightings.registrations();
+    }
+
+    /** Sets the listener for new and changed entries, after {@link #start}. It runs on a thread of JGroups. */
+    public void onRegistration(Runnable changed) {
+        sightings.onRegistration(() -> {
+            if (!thread.isShutdown()) changed.run();
+        });
+    }
+
+    private void greetAfterChange() {
+        isGreetingDue.set(false);
+        try {
+            if (channel != null) greet();
+        } catch (Exception e) {
+            failures.report(e);
+        }
+    }
+
+    private void greet() throws Exception {
+        Registration own = registration;
+        if (own != null) channel.send(Sightings.greeting(own));
+        if (own == null || own.shard().equals(ShardInfo.MAIN)) channel.send(Sightings.greeting(address));
+    }
+
     private void look() {
         try {
             if (channel == null) connect();
@@ -79,7 +124,7 @@ public final class Group implements AutoCloseable {
             merge.checkInconsistencies(); // sends nothing unless another view was heard of
             if (isSettled()) return;
             seed(channel);
-            channel.send(Sightings.greeting(address)); // repeated, since a merge of views loses messages
+            greet(); // repeated, since a merge of views loses messages
             merge.sendInfo();
         } catch (Exception | LinkageError e) { // the top of the thread, whose executor would drop the task in silence
             failures.report(e);

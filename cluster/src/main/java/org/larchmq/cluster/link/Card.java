@@ -1,5 +1,7 @@
 package org.larchmq.cluster.link;
 
+import org.larchmq.broker.sharding.BrokerEndpoints;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -25,6 +27,26 @@ public record Card(
         String tlsAddress,
         Release release,
         String settings) {
+    /** Names the shard among the {@link #settings}, except for main, so that the layout stays that of older releases. */
+    public static final String SHARD_SETTING = "cluster.shard";
+
+    /** The shard whose log the broker has. */
+    public String shard() {
+        return shardIn(settings);
+    }
+
+    /** The shard that a text of settings names. */
+    public static String shardIn(String settings) {
+        for (String setting : settings.split(" ")) {
+            if (setting.startsWith(SHARD_SETTING + "=")) return setting.substring(SHARD_SETTING.length() + 1);
+        }
+        return ShardInfo.MAIN;
+    }
+
+    public BrokerEndpoints endpoints() {
+        return new BrokerEndpoints(address, clientAddress, tlsAddress);
+    }
+
     void encode(ByteWriter out) {
         out.putLong(clusterId).putLong(replica.bits());
         out.putShortString(clusterName).putShortString(address);

@@ -15,6 +15,7 @@ package org.larchmq.cluster.link;
  * | 8 CALL    | number 8, bytes: see {@link Relay}                                                                |
  * | 9 RESULT  | the number of the call 8, bytes                                                                   |
  * | 10 TUNNEL | see {@link Tunnels}; from feature level 2                                                         |
+ * | 11 SHARD  | see {@link ShardLink}; from feature level 2                                                       |
  * </pre>
  */
 enum FrameType {
@@ -28,7 +29,8 @@ enum FrameType {
     VITALS,
     CALL,
     RESULT,
-    TUNNEL;
+    TUNNEL,
+    SHARD;
 
     private static final FrameType[] ALL = values();
 

@@ -165,6 +165,7 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         FrameType type = FrameType.of(frame.readByte());
         ByteBuffer body = frame.nioBuffer();
         if (type == FrameType.MESSAGE) receive(MessageCodec.decode(body));
+        else if (type == FrameType.SHARD) becomeShardLink(frame);
         else if (type != FrameType.ALIVE) read(type, new ByteReader(body));
     }
 
@@ -212,7 +213,34 @@ final class Link extends SimpleChannelInboundHandler<ByteBuf> {
         Tunnels.handOver(context, client);
     }
 
+    private void becomeShardLink(ByteBuf firstFrame) {
+        if (card != null || dialed != null) throw new BadMessage("a replica cannot become another shard", null);
+        ShardLink next = links.shardLink(context.channel(), null);
+        isOver = true;
+        strangerLimit.cancel(false);
+        links.closed(this);
+        context.pipeline().remove("silence");
+        context.pipeline().addLast(next);
+        context.fireChannelActive().fireChannelRead(firstFrame.readerIndex(0).retain());
+        context.pipeline().remove(this);
+    }
+
+    /** A seed may belong to any shard. Both ends learn that from the cards, and part without an error. */
+    private void partFromOtherShard() {
+        if (dialed == null) introduce();
+        else links.skipOtherShard(dialed);
+        isOver = true;
+        flush();
+        // the dialling end closes first, so that no reset discards the card
+        context.executor().schedule(this::close, dialed == null ? SILENCE_MILLIS : 0, TimeUnit.MILLISECONDS);
+    }
+
     private void meet(Card other) {
+        Card self = links.exchange().card();
+        if (other.clusterName().equals(self.clusterName()) && !other.shard().equals(self.shard())) {
+            partFromOtherShard();
+            return;
+        }
         Refusal refusal = links.exchange().refusal(other);
         if (refusal == null) refusal = links.refusalOfCopy(other);
         if (refusal != null) {

@@ -32,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.larchmq.cluster.quorum.Envelope;
-import org.larchmq.cluster.quorum.Outbox;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.tls.TlsException;
 import org.slf4j.Logger;
@@ -42,9 +41,10 @@ import org.slf4j.LoggerFactory;
  * The connections to the other brokers. Whoever of two knows the other's address connects; between two that connect at the
  * same time there are two connections, which does no harm. On the shard's loop, unless a method says otherwise.
  */
-public final class Links implements Outbox {
+public final class Links implements Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
     private static final int MOST_LINKS = 64;
+    private static final long OTHER_SHARD_SECONDS = 30;
     private static final int READ_BYTES = 1 << 20;
     private static final int CONNECT_MILLIS = 2_000;
     private static final long RELOAD_SECONDS = 10, COMPLAINT_NANOS = 10_000_000_000L;
@@ -52,7 +52,6 @@ public final class Links implements Outbox {
     private static final WriteBufferWaterMark WAITING_BYTES = new WriteBufferWaterMark(1 << 20, 4 << 20);
 
     private final EventLoop loop;
-    private final Exchange exchange;
     private final Relay relay;
     private final Tunnels tunnels;
     private final Consumer<Throwable> failures;
@@ -69,6 +68,9 @@ public final class Links implements Outbox {
             new ArrayBlockingQueue<>(MOST_LINKS),
             new DefaultThreadFactory("larchmq-link-tls", true),
             new ThreadPoolExecutor.DiscardPolicy());
+    private final Set<String> otherShards = new HashSet<>();
+    private Exchange exchange;
+    private ShardLink.Owner shardLinks; // null while none are accepted
     private MutualTls tls; // null without TLS
     private long nextComplaintNanos = System.nanoTime();
     private Channel listener;
@@ -76,11 +78,54 @@ public final class Links implements Outbox {
 
     /** @param failures told what this broker's own code has thrown: then it cannot go on */
     public Links(EventLoop loop, Exchange exchange, Consumer<Throwable> failures) {
-        this.loop = loop;
+        this(loop, failures);
         this.exchange = exchange;
+    }
+
+    /** Needs {@link #deliverTo} before it listens. */
+    public Links(EventLoop loop, Consumer<Throwable> failures) {
+        this.loop = loop;
         this.failures = failures;
         this.relay = new Relay(this, loop);
         this.tunnels = new Tunnels(this);
+    }
+
+    /** Sets the receivers for the replicas of this shard and for brokers of any shard. */
+    public void deliverTo(Exchange replica, ShardLink.Owner names) {
+        exchange = replica;
+        shardLinks = names;
+    }
+
+    /** Opens a {@link ShardLink}. The callback runs when the attempt has failed or the connection has closed. */
+    public void dialShard(String address, Runnable ended) {
+        if (closed) return;
+        ChannelHandler link = new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(shardLink(channel, address));
+            }
+        };
+        resolve(address, to -> {
+            if (closed || to.isUnresolved()) ended.run();
+            else
+                dial(to, pipeline(true, cutter -> link)).channel().closeFuture().addListener(done -> ended.run());
+        });
+    }
+
+    ShardLink shardLink(Channel channel, String dialed) {
+        if (shardLinks == null) throw new BadMessage("this broker takes no calls from shards", null);
+        return new ShardLink(shardLinks, exchange.card().clusterName(), channel, dialed);
+    }
+
+    /** Leaves an address alone for a while; a replica of this shard may take it over later. */
+    void skipOtherShard(String address) {
+        if (otherShards.add(address))
+            loop.schedule(() -> otherShards.remove(address), OTHER_SHARD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Whether an address that was dialled lately belongs to another shard. */
+    public boolean hasMetOtherShard() {
+        return !otherShards.isEmpty();
     }
 
     public Relay relay() {
@@ -173,9 +218,10 @@ public final class Links implements Outbox {
         };
     }
 
-    /** Connects to an address, unless that was done. To be called now and then for each that is wanted. */
+    @Override
     public void reach(String address) {
         if (closed || dialing.size() >= MOST_LINKS || dialing.contains(address) || isConnected(address)) return;
+        if (otherShards.contains(address)) return;
         dialing.add(address);
         resolve(address, to -> connect(address, to));
     }
@@ -258,7 +304,7 @@ public final class Links implements Outbox {
         if (card != null && !closed && to(card.replica()) == null) run(() -> exchange.lost(card));
     }
 
-    /** Ends the connections to a replica that has broken the protocol, and names it in the log. */
+    @Override
     public void cutOff(ReplicaId replica, String why) {
         for (Link link : List.copyOf(links)) {
             if (link.card() == null || !link.card().replica().equals(replica)) continue;
@@ -280,7 +326,7 @@ public final class Links implements Outbox {
         if (!unflushed.contains(link)) unflushed.add(link);
     }
 
-    /** Hands all that was written to the operating system, now. */
+    @Override
     public void flush() {
         for (int i = 0; i < unflushed.size(); i++) unflushed.get(i).flush();
         unflushed.clear();
@@ -300,13 +346,13 @@ public final class Links implements Outbox {
         if (link != null) link.send(envelope);
     }
 
-    /** The broker of a replica, if it is connected; null otherwise. */
+    @Override
     public Card card(ReplicaId replica) {
         Link link = to(replica);
         return link == null ? null : link.card();
     }
 
-    /** The brokers that are connected, each once. */
+    @Override
     public List<Card> cards() {
         List<Card> cards = new ArrayList<>();
         for (Link link : links) {
@@ -315,17 +361,17 @@ public final class Links implements Outbox {
         return cards;
     }
 
-    /** Tells all others something new. */
+    @Override
     public void tell(News news) {
         for (Link link : List.copyOf(links)) if (link.card() != null) link.tell(news);
     }
 
-    /** Tells all others how this broker is. */
+    @Override
     public void tell(Vitals vitals) {
         for (Link link : List.copyOf(links)) if (link.card() != null) link.tell(vitals);
     }
 
-    /** Says to all others anew who this broker is. */
+    @Override
     public void introduce() {
         for (Link link : List.copyOf(links)) if (link.card() != null) link.introduce();
     }

@@ -7,6 +7,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
+import org.larchmq.broker.sharding.ShardInfo;
+import org.larchmq.cluster.status.ClusterReply;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.cluster.status.StatusCodec;
 import org.larchmq.message.ByteReader;
@@ -78,6 +80,12 @@ public final class Question {
         } catch (IllegalArgumentException e) {
             throw new Unanswered("the broker at " + address + " sent a malformed cluster status", e);
         }
+    }
+
+    /** Asks which shard a broker belongs to. An older release does not know the question, and belongs to main. */
+    public static String shard(String address, TlsFiles tls, List<String> members) throws IOException {
+        ClusterReply reply = ClusterReply.decode(ask(address, "shard", tls, members));
+        return reply.kind() == ClusterReply.Kind.DONE ? reply.text() : ShardInfo.MAIN;
     }
 
     private static Socket encrypted(Socket plain, InetSocketAddress to, MutualTls tls) throws IOException {

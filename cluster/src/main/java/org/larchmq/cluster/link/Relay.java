@@ -62,6 +62,11 @@ public final class Relay {
         });
     }
 
+    /** Answers a call that has come from another shard. */
+    public CompletableFuture<byte[]> answer(byte[] call) {
+        return server.apply(call);
+    }
+
     void received(Link link, FrameType type, ByteReader in) {
         long cluster = links.exchange().card().clusterId();
         if (link.card() == null || cluster == 0 || link.card().clusterId() != cluster)

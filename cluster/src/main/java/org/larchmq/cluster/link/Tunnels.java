@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -38,6 +39,8 @@ public final class Tunnels {
     private final Set<Dial> queued = new LinkedHashSet<>();
     private int dialing;
     private volatile @Nullable Acceptor acceptor;
+    private volatile @Nullable Acceptor shardAcceptor;
+    private LongPredicate isShard = storeId -> false;
 
     /** Takes the tunnels that other members open. */
     public interface Acceptor {
@@ -54,13 +57,23 @@ public final class Tunnels {
         acceptor = handler;
     }
 
+    /** Takes the tunnels that brokers of other shards open. Any thread. */
+    public void serveShards(Acceptor handler) {
+        shardAcceptor = handler;
+    }
+
+    /** Sets the test for the store ids of this cluster's shards. */
+    public void admitShards(LongPredicate isRegistered) {
+        isShard = isRegistered;
+    }
+
     ChannelHandler accept(Channel channel, ByteReader in) {
         long clusterId = in.getLong();
         Card member = links.card(new ReplicaId(in.getLong()));
-        Acceptor current = acceptor;
-        if (current == null
-                || member == null
-                || clusterId != links.exchange().card().clusterId()) {
+        boolean isOwnShard = clusterId == links.exchange().card().clusterId();
+        Acceptor current = isOwnShard ? acceptor : shardAcceptor;
+        boolean isMember = isOwnShard ? member != null : isShard.test(clusterId);
+        if (current == null || !isMember) {
             throw new BadMessage("only a connected member of this cluster may relay clients", null);
         }
         return current.accept(channel, links.isEncrypted(), in);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * differ in it.
  */
 final class AsyncFlush {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     /** A quarter of what a follower may leave unflushed, so that it can go on pulling while it flushes. */
     private static final long FLUSH_AT_BYTES = 2 << 20;
     /** Half a lease: a leader hands over when entries have waited a whole one for their flush. */

@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
  * one. On the shard's loop.
  */
 final class ClockOffset {
+    /** Messages are delivered, and expire, by the clock of the leader. */
+    static final long MOST_APART_MILLIS = 500;
+
     /** The least delay of so many reports in a row is close to none. */
     private static final int REPORTS = 8;
 
@@ -23,10 +26,10 @@ final class ClockOffset {
     /** @param reportedAheadMillis the time in a report, less this broker's time when the report was read */
     void heard(long reportedAheadMillis, long nowNanos) {
         aheadMillis[(int) (reports++ % REPORTS)] = reportedAheadMillis;
-        boolean isLate = reportedAheadMillis < -Health.MOST_APART_MILLIS;
+        boolean isLate = reportedAheadMillis < -MOST_APART_MILLIS;
         if (isLate && !looksBehind) behindSinceNanos = nowNanos;
         looksBehind = isLate;
-        isInDoubt = mostMillis() < -Health.MOST_APART_MILLIS && nowNanos - behindSinceNanos < DOUBT_NANOS;
+        isInDoubt = mostMillis() < -MOST_APART_MILLIS && nowNanos - behindSinceNanos < DOUBT_NANOS;
     }
 
     /** Whether the other clock looks too far behind, and late reports may still be the reason. */

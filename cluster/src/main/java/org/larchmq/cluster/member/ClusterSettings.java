@@ -1,6 +1,7 @@
 package org.larchmq.cluster.member;
 
 import java.util.List;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.link.Addresses;
 
@@ -16,6 +17,7 @@ import org.larchmq.cluster.link.Addresses;
  * @param catchUpRateBytes per second by which such a replica may gain on this broker while it leads; 0 for no limit
  * @param reach           names of this broker and of the others
  * @param group           how JGroups finds and watches the others
+ * @param shard           the name of the shard whose log this broker has
  */
 public record ClusterSettings(
         String name,
@@ -26,7 +28,8 @@ public record ClusterSettings(
         int keepForReplicas,
         long catchUpRateBytes,
         Reach reach,
-        GroupSettings group) {
+        GroupSettings group,
+        String shard) {
     public static final int DEFAULT_REPLICAS = 3, DEFAULT_KEPT_SEGMENTS = 8;
     public static final long DEFAULT_CATCH_UP_RATE_BYTES = 128 << 20;
     private static final long LEAST_CATCH_UP_RATE_BYTES = 8 << 20, MOST_CATCH_UP_RATE_BYTES = 1L << 40;
@@ -34,6 +37,11 @@ public record ClusterSettings(
 
     public ClusterSettings {
         seeds = List.copyOf(seeds);
+        try {
+            ShardInfo.checkName(shard);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("cluster.shard is invalid: " + e.getMessage(), e);
+        }
         if (name.isBlank() || name.length() > LONGEST_NAME) {
             throw new IllegalArgumentException("cluster.name must have 1 to " + LONGEST_NAME + " characters");
         }
@@ -68,6 +76,20 @@ public record ClusterSettings(
         }
     }
 
+    /** For a broker of the shard main. */
+    public ClusterSettings(
+            String name,
+            boolean bootstrap,
+            List<String> seeds,
+            int port,
+            int replicas,
+            int keepForReplicas,
+            long catchUpRateBytes,
+            Reach reach,
+            GroupSettings group) {
+        this(name, bootstrap, seeds, port, replicas, keepForReplicas, catchUpRateBytes, reach, group, ShardInfo.MAIN);
+    }
+
     /** Makes the settings of a broker that is reached where it listens, and finds the others by seeds. */
     public ClusterSettings(
             String name, boolean bootstrap, List<String> seeds, int port, int replicas, int keepForReplicas) {
@@ -81,5 +103,14 @@ public record ClusterSettings(
                 DEFAULT_CATCH_UP_RATE_BYTES,
                 Reach.DEFAULT,
                 GroupSettings.DEFAULT);
+    }
+
+    public ClusterSettings withShard(String other) {
+        return new ClusterSettings(
+                name, bootstrap, seeds, port, replicas, keepForReplicas, catchUpRateBytes, reach, group, other);
+    }
+
+    public boolean isMainShard() {
+        return shard.equals(ShardInfo.MAIN);
     }
 }

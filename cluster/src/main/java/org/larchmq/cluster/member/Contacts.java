@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.group.Group;
@@ -17,6 +16,7 @@ import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.MutualTls;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Vitals;
+import org.larchmq.cluster.naming.NameService;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Takes this broker's ports for other brokers, and keeps it connected to those that it knows of. On the shard's loop after {@link #listen}. */
 final class Contacts {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     /** Looks after which a connected broker should be in the view of JGroups: a minute. */
     private static final int LATE_LOOKS = 300;
 
@@ -115,10 +115,9 @@ final class Contacts {
         return Addresses.parse(address).getHostString();
     }
 
-    /** Takes connections from now on. @param suspected is told, on any thread, the address of a broker that seems to be gone */
-    void open(Consumer<String> suspected) {
-        links.accept();
-        group.start(suspected);
+    /** The JGroups channel, after {@link #listen}. */
+    Group group() {
+        return group;
     }
 
     /** Any thread. */
@@ -130,20 +129,15 @@ final class Contacts {
         return group.port();
     }
 
-    /** Whether all replicas are connected and in the view, one leads, and this one has no reason to give way. */
-    boolean isCalm(Life life, Card self, Health health) {
-        if (life == null || life.isOver() || life.leader() == null || !looksOutOfView.isEmpty()) return false;
-        if (health.isDrained() || life.damage().hasFailedRead()) return false;
-        List<ReplicaId> voters = life.quorum().voters().ids();
-        for (ReplicaId voter : voters) if (!voter.equals(self.replica()) && links.card(voter) == null) return false;
-        return voters.size() == cluster.replicas()
-                && self.settings().equals(life.replicas().settingsText());
+    /** Whether all connected replicas are in the view. */
+    boolean isCalm() {
+        return looksOutOfView.isEmpty();
     }
 
     /** Connects to the brokers that are not connected. Called at each of the {@link Looks}. @param voters their addresses */
-    void look(List<String> voters, Health health) {
+    void look(List<String> voters, Health health, NameService names) {
         Set<String> inView = group.members();
-        Stream.of(cluster.seeds(), voters, inView)
+        Stream.of(cluster.seeds(), voters, names.replicaAddresses())
                 .flatMap(Collection::stream)
                 .filter(other -> !other.equals(address))
                 .forEach(links::reach);
@@ -153,7 +147,9 @@ final class Contacts {
             if (vitals != null && vitals.groupPort() != 0)
                 channels.put(card.address(), Addresses.text(hostOf(card.address()), vitals.groupPort()));
         }
-        group.expect(channels.values());
+        group.expect(Stream.concat(channels.values().stream(), names.channels().stream())
+                .distinct()
+                .toList());
         channels.keySet().removeAll(inView);
         looksOutOfView.keySet().retainAll(channels.keySet());
         channels.forEach(this::sayIfUnreachable);

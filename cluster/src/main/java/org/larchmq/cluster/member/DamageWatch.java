@@ -14,13 +14,13 @@ final class DamageWatch {
     /** So that reading takes about a hundredth of the time, however long the log is. */
     private static final int REST_PER_WORK = 100;
 
-    private final Life life;
+    private final QuorumDriver life;
     private final FollowerStore store;
     private final ShardLoop loop;
     private final Scrub scrub;
     private boolean hasFailedRead;
 
-    DamageWatch(Life life, FollowerStore store, ShardLoop loop, Scrub scrub) {
+    DamageWatch(QuorumDriver life, FollowerStore store, ShardLoop loop, Scrub scrub) {
         this.life = life;
         this.store = store;
         this.loop = loop;

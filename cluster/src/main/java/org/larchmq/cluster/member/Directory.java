@@ -14,12 +14,14 @@ import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.journal.Replay;
 import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.broker.upkeep.LogOpening;
 import org.larchmq.broker.upkeep.RecoveredStore;
 import org.larchmq.broker.upkeep.StoreRecovery;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.disk.UnflushedFile;
+import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.quorum.Ballot;
 import org.larchmq.cluster.quorum.Identity;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -38,14 +40,15 @@ import org.slf4j.LoggerFactory;
 
 /** The data directory of a member: opens its store, and makes it that of a member once. On the thread for files. */
 public final class Directory {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
-    /** One shard per cluster, for now. */
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
+    /** Each shard has a quorum with a cluster id of its own, so the number within it is constant. */
     private static final int SHARD = 0;
 
     private static final String MEMBERSHIP = "cluster";
     /** File of a data directory that says where other brokers reach its broker, as host:port. */
     public static final String ADDRESS = MEMBERSHIP + "/address";
 
+    private static final String SHARD_NAME = MEMBERSHIP + "/shard";
     private static final String TLS = MEMBERSHIP + "/tls";
     private static final String REMOVED = MEMBERSHIP + "/removed";
     private static final String NEEDS_RECOVER = MEMBERSHIP + "/needs-recover";
@@ -139,11 +142,29 @@ public final class Directory {
                     + " start this one with an empty data directory and --seed, and run 'larchmq cluster"
                     + " replace'; otherwise run 'larchmq cluster recover --accept-loss'");
         }
-        if (!place.disk().exists(REMOVED)) return;
-        try (DiskFile file = place.disk().open(REMOVED, false)) {
+        if (place.disk().exists(REMOVED)) throw new CannotJoin(read(REMOVED));
+    }
+
+    /** Records the shard of a directory that is about to join one, and rejects another shard for a member's. */
+    void bindToShard(String shard) {
+        String bound = place.disk().exists(SHARD_NAME) ? read(SHARD_NAME) : ShardInfo.MAIN;
+        if (bound.equals(shard)) return;
+        if (isMember()) throw otherShard(bound, shard);
+        write(SHARD_NAME, shard);
+        place.disk().syncDirectory(MEMBERSHIP);
+    }
+
+    private CannotJoin otherShard(String actual, String wanted) {
+        return new CannotJoin("the data directory " + settings.dataDirectory() + " holds the log of shard '" + actual
+                + "', not of '" + wanted + "'. Remedy: start it with --shard " + actual + ", or give shard '" + wanted
+                + "' an empty data directory");
+    }
+
+    private String read(String path) {
+        try (DiskFile file = place.disk().open(path, false)) {
             ByteBuffer text = ByteBuffer.allocate((int) Math.min(file.size(), LONGEST_TEXT));
             file.read(text, 0);
-            throw new CannotJoin(StandardCharsets.UTF_8.decode(text.flip()).toString());
+            return StandardCharsets.UTF_8.decode(text.flip()).toString();
         }
     }
 
@@ -177,7 +198,7 @@ public final class Directory {
             if (!Replay.isUnknownType(e)) throw e;
             // recovery has met an entry of a newer type, before the level in its state could be read
             int known = EntryKinds.featureLevel();
-            throw new CannotJoin(Joining.tooOld("this broker", known, (known + 1) + " or higher"));
+            throw new CannotJoin(CannotJoin.tooOld("this broker", known, (known + 1) + " or higher"));
         }
     }
 
@@ -236,9 +257,11 @@ public final class Directory {
      * @param shared the text of its {@link SharedSettings}; empty to keep those in the log
      */
     QuorumFile found(Roster roster, long clusterId, ReplicaId replica, String shared) {
+        boolean hadLog = hasLog();
         FollowerStore store = open();
         int epoch;
         try {
+            if (hadLog && !shared.isEmpty()) checkShardOfLog(store, Card.shardIn(shared));
             if (isMember()) leaveCluster(place.disk());
             RecoveredStore leading = store.lead();
             List<Long> others = others(leading, replica, roster);
@@ -260,6 +283,14 @@ public final class Directory {
         QuorumFile made = QuorumFile.create(place.disk(), MEMBERSHIP, new Identity(clusterId, SHARD, replica), first);
         forgetOldCluster();
         return made;
+    }
+
+    /** Under another name, no placement would lead to the messages of a backup or of a standalone broker. */
+    private void checkShardOfLog(FollowerStore store, String wanted) {
+        List<ClusterChanged> changes = NamedVoters.in(store);
+        String actual =
+                changes.isEmpty() ? ShardInfo.MAIN : Card.shardIn(changes.get(0).settings());
+        if (!actual.equals(wanted)) throw otherShard(actual, wanted);
     }
 
     /** Deletes the files that kept the replica out of its old cluster; durable on return. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class DuplicateClusterDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     private static final int MAX_QUERIES = 8;
     private static final long QUERY_INTERVAL_MILLIS = 500;
 
@@ -57,7 +57,9 @@ final class DuplicateClusterDetector {
     private void query(String address) {
         try {
             ClusterStatus other = Question.status(address, tls, cluster.reach().members());
-            if (!closed) loop.execute(() -> compare(address, other));
+            boolean isSameShard =
+                    Question.shard(address, tls, cluster.reach().members()).equals(cluster.shard());
+            if (!closed && isSameShard) loop.execute(() -> compare(address, other));
         } catch (IOException e) {
             LOG.debug("The broker at {} did not report its cluster", address, e);
         } finally {

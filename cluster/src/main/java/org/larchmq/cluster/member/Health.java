@@ -16,9 +16,8 @@ import org.slf4j.LoggerFactory;
  * has drained, and one whose clock is wrong. Such a broker leads only while no other can. On the shard's loop.
  */
 final class Health {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
-    /** Messages are delivered, and expire, by the clock of the leader. */
-    static final long MOST_APART_MILLIS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
+    static final long MOST_APART_MILLIS = ClockOffset.MOST_APART_MILLIS;
 
     private final Workplace place;
     private final IntSupplier groupPort;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.News;
+import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.Envelope;
 import org.larchmq.cluster.quorum.Message;
 import org.larchmq.cluster.quorum.ReplicaId;
@@ -25,7 +25,7 @@ final class Inbox {
 
     private record Heard(Card from, News news) {}
 
-    private final Links links;
+    private final Peers links;
     private final ShardLoop loop;
     private final CatchUpPace pace;
     private final Map<ReplicaId, Envelope> delayed = new HashMap<>();
@@ -33,7 +33,7 @@ final class Inbox {
     private Heard last; // null before any
     private Envelope missedVoteRequest; // a successor asks just while its predecessor's store is closed
 
-    Inbox(Links links, ShardLoop loop, CatchUpPace pace) {
+    Inbox(Peers links, ShardLoop loop, CatchUpPace pace) {
         this.links = links;
         this.loop = loop;
         this.pace = pace;

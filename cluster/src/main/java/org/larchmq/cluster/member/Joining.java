@@ -25,6 +25,7 @@ final class Joining {
 
     private final ClusterSettings cluster;
     private int looks;
+    private volatile boolean isShardNameTaken;
 
     Joining(ClusterSettings cluster) {
         this.cluster = cluster;
@@ -37,6 +38,7 @@ final class Joining {
      */
     QuorumFile begin(Directory directory, Card self, BrokerSettings settings, Randomness randomness) {
         AsyncFlush.check(settings.store());
+        directory.bindToShard(cluster.shard());
         if (directory.isMember()) {
             directory.checkNotRemoved();
             if (cluster.bootstrap()) {
@@ -46,7 +48,9 @@ final class Joining {
             }
             return directory.membership();
         }
-        if (!cluster.bootstrap() || isMadeAlready(self, settings)) {
+        if (!cluster.bootstrap()
+                || isShardNameTaken
+                || isMadeAlready(self, settings, cluster.isMainShard() && !directory.hasLog())) {
             check(directory.hasLog(), settings.dataDirectory());
             return null;
         }
@@ -56,11 +60,25 @@ final class Joining {
         return directory.found(first, clusterId, self.replica(), self.settings());
     }
 
+    /** Whether this broker would create a shard, so that main has to be asked first. A restored shard starts without main. */
+    boolean needsAdmission(Directory directory) {
+        return !cluster.isMainShard() && cluster.bootstrap() && !directory.isMember() && !directory.hasLog();
+    }
+
+    /** Makes {@link #begin} join the shard instead of creating a twin. */
+    void shardNameIsTaken() {
+        isShardNameTaken = true;
+        LOG.warn(
+                "LMQ508 --bootstrap is ignored: the cluster already has a shard '{}', and this broker waits to join it. Remedy: remove"
+                        + " the flag; if all disks of that shard are lost, restore a backup or remove the shard first",
+                cluster.shard());
+    }
+
     /** Keeps a first broker that has lost its disk, and is still started with --bootstrap, from making a second cluster. */
-    private boolean isMadeAlready(Card self, BrokerSettings settings) {
+    private boolean isMadeAlready(Card self, BrokerSettings settings, boolean anyShardCounts) {
         for (String seed : cluster.seeds()) {
             if (resolved(seed).equals(resolved(self.address()))) continue;
-            if (hasCluster(seed, settings.tls().files())) {
+            if (hasCluster(seed, settings.tls().files(), anyShardCounts)) {
                 LOG.warn(
                         "LMQ508 --bootstrap is ignored: the seed {} already belongs to a cluster. Remedy: remove"
                                 + " the flag",
@@ -77,11 +95,14 @@ final class Joining {
     }
 
     /** Whether a seed belongs to a cluster. A seed that takes the connection may be starting, and is asked again. */
-    private boolean hasCluster(String seed, TlsFiles tls) {
+    private boolean hasCluster(String seed, TlsFiles tls, boolean anyShardCounts) {
         String why = "";
         for (int asked = 0; asked < MOST_QUESTIONS; asked++) {
             try {
-                return Question.status(seed, tls, cluster.reach().members()).joined();
+                return Question.status(seed, tls, cluster.reach().members()).joined()
+                        && (anyShardCounts
+                                || Question.shard(seed, tls, cluster.reach().members())
+                                        .equals(cluster.shard()));
             } catch (Question.Unanswered e) {
                 why = e.getMessage();
             } catch (IOException e) {
@@ -116,8 +137,9 @@ final class Joining {
     void sayIfLate() {
         if (looks++ % NEXT_WORD_LOOKS != FIRST_WORD_LOOKS) return;
         LOG.warn(
-                "LMQ507 No broker of cluster '{}' answers at {}, or none has its log yet: this one waits for it, and joins then."
+                "LMQ507 No broker of {}cluster '{}' answers at {}, or none has its log yet: this one waits for it, and joins then."
                         + " If it never comes, check --seed, and whether the first broker was started with --bootstrap",
+                cluster.isMainShard() ? "" : "shard '" + cluster.shard() + "' of ",
                 cluster.name(),
                 cluster.seeds().isEmpty()
                         ? "the addresses from cluster.discovery"
@@ -165,15 +187,6 @@ final class Joining {
                 + " and --seed";
     }
 
-    static String tooOld(String who, int knownLevel, int featureLevel) {
-        return tooOld(who, knownLevel, Integer.toString(featureLevel));
-    }
-
-    static String tooOld(String who, int knownLevel, String featureLevel) {
-        return "the log of the cluster has feature level " + featureLevel + ", and " + who + " can read up to level "
-                + knownLevel + ". Remedy: install the version that the other brokers have";
-    }
-
     /**
      * Says why another broker has no place in this one's cluster; null when it has.
      *
@@ -186,7 +199,7 @@ final class Joining {
         String why = strangers(self, other);
         int knownLevel = other.release().featureLevel();
         if (why == null && replicas != null && knownLevel < replicas.featureLevel()) {
-            why = tooOld("the broker at " + other.address(), knownLevel, replicas.featureLevel());
+            why = CannotJoin.tooOld("the broker at " + other.address(), knownLevel, replicas.featureLevel());
         }
         return why == null ? null : new Refusal(why, false);
     }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * order too, or the non-persistent messages that the last leader has handed over are lost. On the shard's loop.
  */
 final class Leaving {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
     private static final long LONGEST_NANOS = 5_000_000_000L, LOOK_MILLIS = 1;
     /**
      * How long a broker stays after it has handed over. It sends late clients on, and neither its going nor the start that

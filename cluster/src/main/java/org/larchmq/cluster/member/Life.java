@@ -8,6 +8,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.Surroundings;
+import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.upkeep.Checkpointer;
 import org.larchmq.broker.upkeep.CleanStop;
 import org.larchmq.broker.upkeep.FollowerStore;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * On the shard's loop.
  */
-final class Life {
+final class Life implements QuorumDriver {
     private static final Logger LOG = LoggerFactory.getLogger(Life.class);
     /** What is committed is applied so often: more at once costs less, and nobody waits for it. */
     private static final long APPLY_MILLIS = 10;
@@ -50,7 +51,7 @@ final class Life {
     private final Host host;
     private final Listener listener;
     private final LongSupplier now;
-    private final Mail mail;
+    private final Runnable mail;
     private final StoreLoop loop;
     private final FollowerStore store;
     private final LogOfLife log;
@@ -78,16 +79,14 @@ final class Life {
 
         /** This life is over: the store is to be closed, and opened again. */
         void over();
+
+        /** The way to the other shards. */
+        ShardNetwork network();
     }
 
     /** Makes the quorum's part of a life. */
     interface QuorumMaker {
         Quorum make(StoreLog log);
-    }
-
-    /** Has what was said to others leave, and not with what is said next. */
-    interface Mail {
-        void send();
     }
 
     /** Begins as a follower. @param now times as the quorum knows them */
@@ -119,6 +118,10 @@ final class Life {
         store.log().readAheadOn(place.files());
     }
 
+    FollowerStore store() {
+        return store;
+    }
+
     DamageWatch damage() {
         return damage;
     }
@@ -127,7 +130,8 @@ final class Life {
         throw cause;
     }
 
-    Quorum quorum() {
+    @Override
+    public Quorum quorum() {
         return quorum;
     }
 
@@ -136,8 +140,8 @@ final class Life {
         return shard;
     }
 
-    /** Whom this replica follows, or itself while it leads; null for nobody. */
-    ReplicaId leader() {
+    @Override
+    public ReplicaId leader() {
         return isOver && quorum.isLeader() ? null : quorum.leader();
     }
 
@@ -146,7 +150,8 @@ final class Life {
         return log.forQuorum().end().epoch();
     }
 
-    boolean isOver() {
+    @Override
+    public boolean isOver() {
         return isOver;
     }
 
@@ -160,7 +165,8 @@ final class Life {
         return quorum.mark() >= store.log().endOffset();
     }
 
-    long now() {
+    @Override
+    public long now() {
         return now.getAsLong();
     }
 
@@ -169,8 +175,8 @@ final class Life {
         return new Replicas(this, log);
     }
 
-    /** Something was written beside the shard's requests: it is to see to the flush. */
-    void writtenBeside() {
+    @Override
+    public void writtenBeside() {
         committed.run();
     }
 
@@ -189,8 +195,8 @@ final class Life {
         step(() -> quorum.hear(epoch, leader, now.getAsLong()));
     }
 
-    /** Lets the quorum do something, then does what follows from it. */
-    void step(Runnable action) {
+    @Override
+    public void step(Runnable action) {
         if (isOver) return;
         try {
             action.run();
@@ -216,7 +222,7 @@ final class Life {
         }
         wake();
         listener.stepped();
-        mail.send();
+        mail.run();
     }
 
     /** It is tried again, so it is said now and then only. */
@@ -287,7 +293,13 @@ final class Life {
     private void serveWhenCommitted() {
         if (!quorum.mayServe(now.getAsLong()) || quorum.mark() < store.log().endOffset()) return;
         Surroundings around = new Surroundings(
-                place.disk(), place.clock(), loop, Flusher.beside(place.flush(), loop), place.space(), place.files());
+                place.disk(),
+                place.clock(),
+                loop,
+                Flusher.beside(place.flush(), loop),
+                place.space(),
+                place.files(),
+                listener.network());
         var leading = new ShardRuntime.Leading(log.leading(), checkpointer, new ByQuorum());
         log.leading().heedPressure(quorum::pressureOfOthers);
         shard = new ShardRuntime(settings, around, loop.shielding(host), leading);
@@ -320,7 +332,7 @@ final class Life {
         @Override
         public void written() {
             quorum.written(now.getAsLong());
-            mail.send(); // before this broker's flush, which the others then do meanwhile
+            mail.run(); // before this broker's flush, which the others then do meanwhile
             if (log.async().isOn()) quorum.flushed(now.getAsLong()); // the only voter commits by this alone
             wake(); // for the spare followers, if no needed one answers
         }

@@ -32,7 +32,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
     private final Roster roster;
     private final LongSupplier now;
     private final int keptSegments;
-    private final Life.Mail mail;
+    private final Runnable mail;
     private final StoreLog forQuorum;
     private RecoveredStore leading;
     private int ledEpoch;
@@ -43,8 +43,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
     private long changedAt; // where this leader's epoch or its last entry about replicas ends
 
     /** @param keptSegments for voters that are behind */
-    LogOfLife(
-            FollowerStore store, AsyncFlush async, Roster roster, LongSupplier now, int keptSegments, Life.Mail mail) {
+    LogOfLife(FollowerStore store, AsyncFlush async, Roster roster, LongSupplier now, int keptSegments, Runnable mail) {
         this.store = store;
         this.async = async;
         this.roster = roster;
@@ -81,7 +80,7 @@ final class LogOfLife implements StoreLog.OwnEntries {
         return forQuorum;
     }
 
-    Life.Mail mail() {
+    Runnable mail() {
         return mail;
     }
 

@@ -3,280 +3,198 @@ package org.larchmq.cluster.member;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.broker.shard.ShardRuntime;
-import org.larchmq.broker.upkeep.FollowerStore;
+import org.larchmq.broker.sharding.ShardLeader;
+import org.larchmq.broker.sharding.ShardNetwork;
+import org.larchmq.broker.sharding.ShardStatus;
+import org.larchmq.broker.state.MetadataRecords;
 import org.larchmq.cluster.disk.QuorumFile;
-import org.larchmq.cluster.disk.StoreLog;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Exchange;
 import org.larchmq.cluster.link.Links;
-import org.larchmq.cluster.link.News;
-import org.larchmq.cluster.link.Refusal;
 import org.larchmq.cluster.link.Relay;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.link.Tunnels;
-import org.larchmq.cluster.link.Vitals;
-import org.larchmq.cluster.quorum.Envelope;
+import org.larchmq.cluster.naming.NameService;
+import org.larchmq.cluster.naming.ShardTransport;
 import org.larchmq.cluster.quorum.ReplicaId;
-import org.larchmq.cluster.quorum.core.Quorum;
 import org.larchmq.cluster.status.ClusterStatus;
 import org.larchmq.tls.Tls;
 import org.larchmq.tls.TlsException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * This broker as a member of its cluster, from the start of the process to its end. Any thread for what is public, except
- * what the links call: that is on the shard's loop, as everything else.
+ * This process as a member of its cluster: the cluster port, the JGroups channel and the name service, around one {@link
+ * ShardReplica}. Methods that read the state are confined to the shard's event loop; starting and stopping is for any thread.
  */
-public final class Member implements Exchange, Life.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
-
+public final class Member {
     private final ClusterSettings cluster;
     private final BrokerSettings settings;
     private final Workplace place;
     private final Front front;
     private final Links links;
-    private final Inbox inbox;
     private final Contacts contacts;
     private final Directory directory;
     private final Joining joining;
-    private final Health health;
-    private final Voting voting;
-    private final Operator operator;
-    private final Looks looks;
     private final DuplicateClusterDetector duplicates;
-    private final LongSupplier now;
-    private final CompletableFuture<Void> joined = new CompletableFuture<>();
-
-    private Card self;
-    private QuorumFile membership; // null until this broker belongs to a cluster
-    private Roster roster;
-    private Life life; // null until the store is open
-    private Departure departure; // null unless this broker makes room for another leader
-    private final Reports reports = new Reports();
-    private int toldEpoch = -1;
-    private ReplicaId toldLeader;
-    private ShardRuntime toldShard;
-    private boolean leaves;
-    private boolean closed;
+    /** Completes when main has recorded a shard that this start creates; at once on any other start. */
+    private final CompletableFuture<Void> admitted = new CompletableFuture<>();
+    // set by listen(), which learns the addresses
+    private ShardReplica replica;
+    private NameService names;
+    private ShardTransport transport;
 
     public Member(ClusterSettings cluster, BrokerSettings settings, Workplace place, EventLoop loop, Front front) {
         this.cluster = cluster;
         this.settings = settings;
         this.place = place;
         this.front = front;
-        this.links = new Links(loop, this, front::ended);
-        this.inbox = new Inbox(links, place.loop(), new CatchUpPace(cluster.catchUpRateBytes()));
+        this.links = new Links(loop, front::ended);
+        this.contacts = new Contacts(cluster, settings, links);
         this.directory = new Directory(place, settings);
         this.joining = new Joining(cluster);
-        this.contacts = new Contacts(cluster, settings, links);
-        this.health = new Health(place, contacts::groupPort);
-        this.voting = new Voting(cluster, links);
-        this.operator = new Operator(cluster, health, voting, links, this::handOver);
-        this.looks = new Looks(place.loop(), this::sayHowItIs, this::look, () -> contacts.isCalm(life, self, health));
         this.duplicates = new DuplicateClusterDetector(
                 cluster, settings.tls().files(), place.loop(), this::status, front::failed);
-        long originNanos = place.clock().nanoTime();
-        this.now = () -> place.clock().nanoTime() - originNanos;
     }
 
-    // ---- the beginning
-
     /**
-     * Takes the address that other brokers connect to.
+     * Binds the port that other brokers connect to.
      *
      * @param clientPort where clients connect to this broker
      * @param tlsPort    where they do with TLS, if it is on
-     * @throws IOException when the address cannot be taken
+     * @throws IOException when the port cannot be bound
      */
     public void listen(int clientPort, int tlsPort, Release release) throws IOException, InterruptedException {
-        self = contacts.listen(new ReplicaId(place.randomness().nextLong()), clientPort, tlsPort, release);
+        Card self = contacts.listen(new ReplicaId(place.randomness().nextLong()), clientPort, tlsPort, release);
+        replica = new ShardReplica(cluster, settings, place, directory, self, links, front, new ProcessServices());
+        names = new NameService(replica, cluster.seeds(), links, contacts.group(), place.loop());
+        transport = new ShardTransport(
+                replica,
+                names,
+                links.relay(),
+                place.loop(),
+                () -> SharedSettings.parse(contacts.sharedSettings()).acrossShards(),
+                this::rejected);
+        links.deliverTo(replica, transport);
+        links.tunnels().admitShards(names::isRegistered);
+        contacts.group().register(names.self());
     }
 
     /** Where other brokers reach this one. */
     public String address() {
-        return self.address();
+        return replica.card().address();
+    }
+
+    public String shardName() {
+        return cluster.shard();
     }
 
     /**
-     * Opens the store of a member, or makes this broker one: by founding a cluster, or by joining the one of its seeds.
+     * Opens the store of a member, or makes this broker one: by creating its shard, or by joining it.
      *
-     * @return ends when this broker belongs to a cluster and its store is open, or with a {@link CannotJoin}
+     * @return completes when this broker belongs to its shard and its store is open, or with a {@link CannotJoin}
      */
     public CompletableFuture<Void> begin() {
-        onFiles(() -> {
-            QuorumFile found = joining.begin(directory, self, settings, place.randomness());
-            directory.leaveAddress(self.address());
-            place.loop().execute(() -> {
-                if (found != null) belongTo(found);
-                contacts.open(address -> place.loop().execute(() -> inbox.suspected(address, life)));
-                looks.run();
-            });
-        });
-        return joined;
-    }
-
-    private void belongTo(QuorumFile file) {
-        membership = file;
-        long clusterId = file.identity().clusterId();
-        self = self.of(clusterId, file.identity().replica());
-        roster = new Roster(clusterId, self.release().featureLevel());
-        Reports.joined(self);
-        links.introduce();
-        onFiles(this::openStore);
-    }
-
-    private void onFiles(Runnable task) {
-        place.files().execute(() -> {
-            try {
-                task.run();
-            } catch (Throwable e) {
-                place.loop().execute(() -> failed(e));
+        replica.onFiles(() -> {
+            if (joining.needsAdmission(directory)) {
+                joinGroup();
+                place.loop()
+                        .execute(() ->
+                                new ShardAdmission(cluster, names, transport, place.loop()).ask(this::createOrJoin));
+            } else {
+                QuorumFile membership = openMembership();
+                joinGroup();
+                startReplica(membership, false);
             }
         });
+        return replica.joined().thenCompose(open -> admitted);
     }
 
-    private void failed(Throwable cause) {
-        joined.completeExceptionally(cause);
-        if (!joined.isCompletedExceptionally()) front.cannotGoOn(cause); // a start that fails says its first reason
+    private void createOrJoin(boolean isNameTaken) {
+        if (isNameTaken) joining.shardNameIsTaken();
+        replica.onFiles(() -> {
+            QuorumFile membership = openMembership();
+            startReplica(membership, membership != null);
+        });
     }
 
-    // ---- lives
-
-    private void openStore() {
-        FollowerStore store = directory.openReplica(membership);
-        place.loop().execute(() -> live(store));
+    private QuorumFile openMembership() {
+        QuorumFile membership = joining.begin(directory, replica.card(), settings, place.randomness());
+        directory.leaveAddress(address());
+        return membership;
     }
 
-    private void live(FollowerStore store) {
-        if (closed) {
-            store.close();
-            return;
-        }
-        int keptSegments = cluster.keepForReplicas();
-        try {
-            var log = new LogOfLife(store, directory.async(), roster, now, keptSegments, links::flush);
-            life = new Life(place, settings, front, this, log, this::nextQuorum);
-        } catch (RuntimeException e) {
-            failed(e); // first, since closing may fail too
-            store.close();
-            return;
-        }
-        joined.complete(null);
-        life.begin();
-        OlderCopy.check(life, health, membership); // before a request for its vote is repeated
-        inbox.repeatTo(life, self);
+    private void joinGroup() {
+        contacts.group().start(address -> place.loop().execute(() -> replica.suspected(address)));
+        contacts.group().onRegistration(() -> place.loop().execute(names::refreshSoon));
     }
 
-    private Quorum nextQuorum(StoreLog log) {
-        if (life != null) return new Quorum(life.quorum(), log, now.getAsLong());
-        var outbox = new HandOverGate(links, front, place.loop());
-        return new Quorum(
-                membership.identity(), log, membership, outbox, place.randomness()::nextLong, now.getAsLong());
+    private void startReplica(QuorumFile membership, boolean isNewShard) {
+        place.loop().execute(() -> {
+            if (isNewShard) awaitMetadata();
+            else admitted.complete(null);
+            replica.start(membership);
+            links.accept();
+        });
     }
 
-    @Override
-    public void over() {
-        Life ended = life;
-        tell(); // clients first: nothing is done for them any more
-        if (departure != null) departure.over();
-        if (leaves) return;
-        Runnable reopen = () -> {
-            ended.close();
-            openStore();
-        };
-        place.flush().execute(() -> onFiles(reopen)); // what these threads had to do for it is done then
+    private void awaitMetadata() {
+        if (names.self().metadataVersion() > 0) admitted.complete(null);
+        else if (!admitted.isDone()) place.loop().executeLater(this::awaitMetadata, 50);
     }
 
-    // ---- now and then
-
-    private void look() {
-        contacts.look(
-                life == null
-                        ? List.of()
-                        : roster.addresses(life.quorum().voters().without(self.replica())),
-                health);
-        if (membership == null) joining.sayIfLate();
-        if (life == null || life.isOver()) return;
-        Standing.members(self, links).forEach(roster::met); // the log may name older addresses
-        reports.look(life.leader() == null, () -> standing().missing());
-        if (life.replicas().isRemoved(self.replica())) removed(Joining.removed(cluster.name(), self.address()));
-        reports.settings(self, life.replicas().settingsText());
-        boolean isUnwilling = health.isUnwilling(life.quorum().voters());
-        if (life.shard() == null || departure != null) return;
-        life.shard()
-                .shard()
-                .replicaFreeBytes(health.leastFreeBytes(life.quorum().voters()));
-        voting.update(life, self);
-        boolean wantsToGo = isUnwilling || life.damage().hasFailedRead();
-        new Succession(life, self, links, health).better(wantsToGo).ifPresent(this::handOver);
+    private void rejected(String reason) {
+        var cause = new CannotJoin(
+                "shard '" + cluster.shard() + "' cannot be added to cluster '" + cluster.name() + "': " + reason);
+        admitted.completeExceptionally(cause);
+        if (!replica.joined().completeExceptionally(cause)) front.failed(cause);
     }
 
-    private void sayIfSettingsChanged() {
-        String shared = contacts.sharedSettings();
-        if (shared.equals(self.settings())) return;
-        self = self.withSettings(shared);
-        links.introduce();
-        for (Card other : links.cards()) reports.differences(self, other);
-    }
-
-    private void sayHowItIs() {
-        sayIfSettingsChanged();
-        links.tell(health.own(life));
-    }
-
-    // ---- what others are told
-
-    @Override
-    public void stepped() {
-        Quorum quorum = life.quorum();
-        boolean isSameLeader = quorum.epoch() == toldEpoch && Objects.equals(quorum.leader(), toldLeader);
-        if (!isSameLeader || life.shard() != toldShard) tell();
-    }
-
-    private void tell() {
-        ReplicaId leader = life.leader();
-        toldEpoch = life.quorum().epoch();
-        if (leader != null && !leader.equals(toldLeader)) Reports.leader(leader, self, links.card(leader), toldEpoch);
-        toldLeader = leader;
-        toldShard = life.shard();
-        front(standing());
-        links.tell(news());
-    }
-
-    private void front(Standing standing) {
-        looks.hasten();
-        boolean departs = departure != null && (leaves || departure.isOf(life) || standing.leader() == null);
-        if (!departs) departure = null;
-        boolean isSucceeded = life.isOver() && standing.leader() != null; // perhaps not by the one that was to lead
-        if (departs && !isSucceeded) departure.tellIfSuccessorIsGone(front, standing);
-        else if (toldShard != null && !life.isOver()) front.serve(toldShard, standing);
-        else front.follow(standing);
-    }
-
-    /** How the cluster stands, as far as this broker knows. On the shard's loop. */
     public Standing standing() {
-        return Standing.of(cluster.name(), life, self, toldShard != null, links, inbox.lastNews());
+        return replica.standing();
     }
 
-    /** The feature level that the cluster has committed; 0 while it is not known. On the shard's loop. */
+    /** The feature level that the shard has committed; 0 while it is not known. */
     public int committedFeatureLevel() {
-        return life == null || life.isOver() || life.replicas().isChanging()
-                ? 0
-                : life.replicas().featureLevel();
+        return replica.committedFeatureLevel();
     }
 
-    /** On the shard's loop. */
+    /** The replicas of this broker's shard. */
     public ClusterStatus status() {
-        return StatusCollector.collect(cluster, new Operator.View(life, standing(), self), health);
+        return replica.status();
     }
 
-    /** Rejects changed TLS files with which this broker could not reach its cluster. Blocks. */
+    /** All shards, as far as this broker knows. */
+    public List<ShardStatus> shards() {
+        if (replica.leaderEpoch() > 0 && cluster.isMainShard())
+            return replica.life().shard().shard().sharding().registry().status();
+        List<ShardStatus> all = names.status();
+        if (all.size() > 1) return all;
+        Standing standing = standing(); // a single shard has no links of the name service
+        var leader =
+                Optional.ofNullable(standing.leader()).map(card -> new ShardLeader(standing.epoch(), card.endpoints()));
+        return List.of(new ShardStatus(all.get(0).shard(), leader, names.self().metadataVersion(), List.of(), false));
+    }
+
+    /** This replica's copy of the metadata, once its store is open. Read-only. */
+    public MetadataRecords metadata() {
+        return replica.metadata();
+    }
+
+    /** Sends an administrative call to the leader of any shard; see {@link Relay#call}. */
+    public CompletableFuture<byte[]> callShard(String shard, byte[] call) {
+        if (!shard.equals(cluster.shard())) return transport.callOperation(shard, call);
+        return replica.leaderEpoch() > 0
+                ? relay().answer(call)
+                : relay().call(standing().leader(), call);
+    }
+
+    /** Answers a command; see {@link Operator}. */
+    public String answer(String question) {
+        return replica.answer(question);
+    }
+
+    /** Rejects changed TLS files with which this broker could not reach its cluster. Blocks; any thread. */
     public void checkRenewal(Tls candidate) throws TlsException {
         contacts.checkRenewal(candidate);
     }
@@ -289,143 +207,24 @@ public final class Member implements Exchange, Life.Listener {
         return links.relay();
     }
 
-    @Override
-    public Card card() {
-        return self;
+    ShardReplica replica() {
+        return replica;
     }
 
-    @Override
-    public News news() {
-        List<Card> members = Standing.members(self, links);
-        if (life == null) return new News(0, null, members);
-        return new News(life.quorum().epoch(), life.leader(), members);
-    }
-
-    // ---- what others say
-
-    @Override
-    public Refusal refusal(Card other) {
-        Refusal refusal = joining.refusal(self, other, life == null || life.isOver() ? null : life.replicas());
-        if (refusal != null && !refusal.isFinal()) duplicates.linkRejected(other.address());
-        return refusal;
-    }
-
-    @Override
-    public void met(Card other) {
-        links.tell(health.own(life));
-        if (membership == null) return; // it joins when the clocks are known to agree
-        if (roster.address(other.replica()).isEmpty()) LOG.info("Connected to the broker at {}", other.address());
-        reports.differences(self, other);
-        roster.met(other);
-        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
-    }
-
-    private void join(Card host) {
-        try {
-            if (!joining.mayJoin(self, host, health)) return;
-        } catch (CannotJoin e) {
-            failed(e);
-            return;
-        }
-        ReplicaId replica = self.replica();
-        self = self.of(host.clusterId(), replica); // asked once
-        onFiles(() -> {
-            QuorumFile file = directory.join(host.clusterId(), replica);
-            place.loop().execute(() -> belongTo(file));
-        });
-    }
-
-    @Override
-    public void lost(Card other) {
-        health.lost(other);
-        inbox.lost(other.replica());
-        looks.hasten();
-        if (closed || membership == null) return;
-        LOG.warn("LMQ513 Lost the connection to the broker at {}", other.address());
-        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
-    }
-
-    @Override
-    public void told(Card other, News news) {
-        inbox.told(other, news, life, self);
-        if (life != null && life.isOver()) front(standing());
-    }
-
-    @Override
-    public void told(Card other, Vitals vitals) {
-        health.heard(other, vitals, life);
-        if (membership == null) join(other);
-        else if (life != null) OlderCopy.check(life, health, membership);
-    }
-
-    @Override
-    public void received(Envelope envelope) {
-        inbox.received(envelope, life);
-    }
-
-    @Override
-    public void refused(String address, Refusal refusal) {
-        if (membership == null) failed(new CannotJoin(refusal.why()));
-        else if (refusal.isFinal()) removed(refusal.why());
-        else {
-            reports.refused(address, refusal.why());
-            duplicates.linkRejected(address);
-        }
-    }
-
-    @Override
-    public String answer(String question) {
-        return operator.answer(question, new Operator.View(life, standing(), self));
-    }
-
-    // ---- the end
-
-    /** Has another broker lead, and goes on as its follower. */
-    private void handOver(ReplicaId next) {
-        if (departure != null && departure.isOf(life)) return; // commands are repeated until they are done
-        departure = new Departure(place, life, next);
-        departure.begin(front, standing(), links.card(next));
-    }
-
-    /** Its replica has no place in the cluster any more: whatever it did next would be of no use. */
-    private void removed(String why) {
-        if (leaves) return;
-        leaves = true;
-        onFiles(() -> {
-            directory.leaveRemoved(why);
-            place.loop().execute(() -> front.removed(why));
-        });
-    }
-
-    /**
-     * Has another broker lead, if this one does: what is in memory goes with it. Clients are sent on.
-     *
-     * @return ends when this broker leads no more, or could not find another leader in time; whether all was kept
-     */
+    /** See {@link ShardReplica#leave}. */
     public CompletableFuture<Boolean> leave() {
-        CompletableFuture<Boolean> left = new CompletableFuture<>();
-        place.loop().execute(() -> {
-            leaves = true;
-            new Leaving(place, life, this::handOverToAny, left).begin();
-        });
-        return left;
+        return replica.leave();
     }
 
-    private Departure handOverToAny() {
-        handOver(new Succession(life, self, links, health).best().orElse(null));
-        return departure;
-    }
-
-    /** Ends the connections to others, and what this broker does with its store. Then {@link #closeFiles} is to be called. */
+    /** Ends the connections and all work on the store. {@link #closeFiles} has to follow. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         place.loop().execute(() -> {
-            closed = true;
-            looks.stop();
             duplicates.close();
             links.close();
             try {
-                if (life != null) life.end();
+                names.close();
+                replica.close();
             } finally {
                 done.complete(null); // also when the disk has failed
             }
@@ -433,9 +232,47 @@ public final class Member implements Exchange, Life.Listener {
         return done;
     }
 
-    /** Closes the store, when none of the threads does anything any more. */
+    /** Closes the store, after all threads have stopped using it. */
     public void closeFiles() {
         contacts.close();
-        if (life != null) life.close();
+        if (replica != null) replica.closeFiles();
+    }
+
+    private final class ProcessServices implements ShardReplica.Environment {
+        @Override
+        public String sharedSettings() {
+            return contacts.sharedSettings();
+        }
+
+        @Override
+        public int groupPort() {
+            return contacts.groupPort();
+        }
+
+        @Override
+        public void connect(List<String> voterAddresses, Health health) {
+            contacts.look(voterAddresses, health, names);
+            names.refreshSoon();
+        }
+
+        @Override
+        public boolean isCalm() {
+            return contacts.isCalm();
+        }
+
+        @Override
+        public void linkRejected(String address) {
+            duplicates.linkRejected(address);
+        }
+
+        @Override
+        public void standingChanged() {
+            names.refreshSoon();
+        }
+
+        @Override
+        public ShardNetwork network() {
+            return transport;
+        }
     }
 }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * The others remember it in memory only, so this is a help and no guarantee. On the shard's loop.
  */
 final class OlderCopy {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
 
     private OlderCopy() {}
 

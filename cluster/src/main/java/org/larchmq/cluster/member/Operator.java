@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Links;
+import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.status.ClusterReply;
 import org.larchmq.cluster.status.StatusCodec;
@@ -16,6 +16,7 @@ import org.larchmq.cluster.status.StatusCodec;
  * <pre>
  * | question         | asked of   | does                                                                          |
  * | status           | any broker | tells how the cluster stands; see {@link StatusCodec}                         |
+ * | shard            | any broker | names its shard                                                               |
  * | move [ID]        | the leader | has another replica lead                                                      |
  * | drain            | any broker | it leads no more, as long as another one can                                  |
  * | drain end        | any broker | takes that back                                                               |
@@ -32,11 +33,11 @@ final class Operator {
     private final ClusterSettings cluster;
     private final Health health;
     private final Voting voting;
-    private final Links links;
+    private final Peers links;
     private final Consumer<ReplicaId> handOver;
 
     /** @param handOver has a replica that is in step lead */
-    Operator(ClusterSettings cluster, Health health, Voting voting, Links links, Consumer<ReplicaId> handOver) {
+    Operator(ClusterSettings cluster, Health health, Voting voting, Peers links, Consumer<ReplicaId> handOver) {
         this.cluster = cluster;
         this.health = health;
         this.voting = voting;
@@ -44,14 +45,7 @@ final class Operator {
         this.handOver = handOver;
     }
 
-    /** What the broker is now. @param life null while its store is not open */
-    record View(Life life, Standing standing, Card self) {
-        boolean serves() {
-            return standing.leader() != null && standing.leader().replica().equals(self.replica());
-        }
-    }
-
-    String answer(String question, View view) {
+    String answer(String question, ReplicaView view) {
         String[] words = question.strip().split(" ");
         ReplicaId first = words.length > 1 ? id(words[1]) : null;
         ReplicaId second = words.length > 2 ? id(words[2]) : null;
@@ -59,6 +53,7 @@ final class Operator {
         if (isMalformed && List.of("move", "remove").contains(words[0])) return NO_ID.encode();
         return switch (words[0]) {
             case "status" -> StatusCodec.encode(StatusCollector.collect(cluster, view, health));
+            case "shard" -> ClusterReply.done(cluster.shard()).encode();
             case "drain" -> drain(view, words.length == 1).encode();
             case "move" -> leading(view).orElseGet(() -> move(view, first)).encode();
             case "upgrade" -> leading(view).orElseGet(() -> upgrade(view)).encode();
@@ -75,7 +70,7 @@ final class Operator {
         return text.matches("[0-9a-f]{16}") ? new ReplicaId(Long.parseUnsignedLong(text, 16)) : null;
     }
 
-    private static Optional<ClusterReply> leading(View view) {
+    private static Optional<ClusterReply> leading(ReplicaView view) {
         String broker = "the broker at " + view.self().address();
         if (!view.serves() || view.life().isOver())
             return Optional.of(ClusterReply.again(broker + " is not the leader"));
@@ -84,7 +79,7 @@ final class Operator {
         return Optional.empty();
     }
 
-    private ClusterReply drain(View view, boolean isWanted) {
+    private ClusterReply drain(ReplicaView view, boolean isWanted) {
         health.drain(isWanted);
         links.tell(health.own(view.life())); // nobody is to choose it meanwhile
         return ClusterReply.done(
@@ -93,7 +88,7 @@ final class Operator {
                         : "the broker is eligible for leadership again");
     }
 
-    private ClusterReply move(View view, ReplicaId to) {
+    private ClusterReply move(ReplicaView view, ReplicaId to) {
         Life life = view.life();
         if (view.self().replica().equals(to)) return ClusterReply.done("it is already the leader");
         boolean isAble = to != null
@@ -127,7 +122,7 @@ final class Operator {
         return ClusterReply.done("replica " + next.get() + " is becoming the leader");
     }
 
-    private ClusterReply remove(View view, ReplicaId id, ReplicaId next) {
+    private ClusterReply remove(ReplicaView view, ReplicaId id, ReplicaId next) {
         if (id == null) return NO_ID;
         if (!id.equals(view.self().replica())) return voting.remove(view.life(), id, next);
         Optional<ClusterReply> obstacle = voting.obstacleToReplacing(view.life(), id, next);
@@ -138,7 +133,7 @@ final class Operator {
                 : moved;
     }
 
-    private ClusterReply upgrade(View view) {
+    private ClusterReply upgrade(ReplicaView view) {
         Replicas replicas = view.life().replicas();
         if (replicas.isChanging()) return ClusterReply.again("the change is not committed yet");
         List<Card> brokers = view.standing().members();

@@ -9,10 +9,10 @@ import org.larchmq.cluster.quorum.VoterSet;
 
 /** Who has the log, as far as one life knows; only a leader changes that. On the shard's loop. */
 final class Replicas {
-    private final Life life;
+    private final QuorumDriver life;
     private final LogOfLife log;
 
-    Replicas(Life life, LogOfLife log) {
+    Replicas(QuorumDriver life, LogOfLife log) {
         this.life = life;
         this.log = log;
     }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** What an operator reads of changes. */
 final class Reports {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
 
     /** Looks without a leader after which it is said: an election is over by then. */
     private static final int LATE_LOOKS = 20, AGAIN_LOOKS = 300;

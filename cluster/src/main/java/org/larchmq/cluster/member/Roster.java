@@ -36,7 +36,7 @@ final class Roster {
     /** The voters that an entry names. @throws CannotJoin when this broker cannot read what may follow the entry */
     VoterSet read(ClusterChanged cluster) {
         if (cluster.featureLevel() > knownLevel) {
-            throw new CannotJoin(Joining.tooOld("this broker", knownLevel, cluster.featureLevel()));
+            throw new CannotJoin(CannotJoin.tooOld("this broker", knownLevel, cluster.featureLevel()));
         }
         List<ReplicaId> ids = new ArrayList<>();
         for (ClusterChanged.Voter voter : cluster.voters()) {

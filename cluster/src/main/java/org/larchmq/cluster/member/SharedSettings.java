@@ -41,6 +41,7 @@ record SharedSettings(Map<String, String> values) {
     static SharedSettings of(ClusterSettings cluster, BrokerSettings broker, boolean anonymous) {
         Map<String, String> values = new LinkedHashMap<>();
         long segmentBytes = broker.store().segmentSizeBytes();
+        if (!cluster.isMainShard()) values.put(Card.SHARD_SETTING, cluster.shard());
         values.put(REPLICAS, "" + cluster.replicas());
         values.put("store.segmentSize", segmentBytes == 0 ? "auto" : "" + segmentBytes);
         values.put(FLUSH, broker.store().flush().name().toLowerCase(Locale.ROOT));
@@ -105,6 +106,13 @@ record SharedSettings(Map<String, String> values) {
                 .map(setting -> setting.getKey() + "="
                         + setting.getValue().replace("%", "%25").replaceAll("[ \\p{Cc}]", "%20"))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Those that must also be equal on all shards. */
+    Map<String, String> acrossShards() {
+        Map<String, String> common = new LinkedHashMap<>(values);
+        common.keySet().removeIf(name -> name.startsWith("cluster.") || name.startsWith("store."));
+        return common;
     }
 
     /** How many replicas are to vote; a broker's own value counts when these settings do not say. */

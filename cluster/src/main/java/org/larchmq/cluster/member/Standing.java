@@ -3,8 +3,8 @@ package org.larchmq.cluster.member;
 import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Links;
 import org.larchmq.cluster.link.News;
+import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 
@@ -26,7 +26,7 @@ public record Standing(long clusterId, int epoch, Card leader, List<Card> member
      * @param serves whether clients are served here
      * @param heard  counts when the life is over: on a disk that hangs, the next one may never begin
      */
-    static Standing of(String clusterName, Life life, Card self, boolean serves, Links links, News heard) {
+    static Standing of(String clusterName, Life life, Card self, boolean serves, Peers links, News heard) {
         ReplicaId leader = life == null ? null : life.leader();
         int epoch = life == null ? 0 : life.quorum().epoch();
         if (life != null && life.isOver() && heard.leader() != null && heard.epoch() >= epoch) {
@@ -45,7 +45,7 @@ public record Standing(long clusterId, int epoch, Card leader, List<Card> member
      * Whether this broker still has clients, and is connected to less than a majority. Its clients must keep the brokers that
      * they know then: the next leader is elected by the others.
      */
-    static boolean servesCutOff(Life life, Card self, Links links) {
+    static boolean servesCutOff(Life life, Card self, Peers links) {
         if (life.isOver() || life.shard() == null) return false;
         VoterSet voters = life.quorum().voters();
         List<Card> connected = members(self, links);
@@ -55,7 +55,7 @@ public record Standing(long clusterId, int epoch, Card leader, List<Card> member
     }
 
     /** This broker and those that it is connected to. */
-    static List<Card> members(Card self, Links links) {
+    static List<Card> members(Card self, Peers links) {
         List<Card> members = new ArrayList<>(List.of(self));
         for (Card card : links.cards()) if (!card.replica().equals(self.replica())) members.add(card);
         return members;

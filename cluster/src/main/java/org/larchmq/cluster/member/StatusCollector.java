@@ -16,12 +16,12 @@ import org.larchmq.cluster.status.ReplicaStatus;
 /** Assembles the {@link ClusterStatus} from what this broker knows. Confined to the shard's event loop. */
 @NullMarked
 final class StatusCollector {
-    private final Operator.View view;
+    private final ReplicaView view;
     private final Health health;
     private final VoterSet voters;
     private final SharedSettings clusterSettings;
 
-    private StatusCollector(Operator.View view, Health health) {
+    private StatusCollector(ReplicaView view, Health health) {
         this.view = view;
         this.health = health;
         Life life = view.life();
@@ -30,7 +30,7 @@ final class StatusCollector {
                 life == null ? SharedSettings.parse("") : life.replicas().settings();
     }
 
-    static ClusterStatus collect(ClusterSettings cluster, Operator.View view, Health health) {
+    static ClusterStatus collect(ClusterSettings cluster, ReplicaView view, Health health) {
         return new StatusCollector(view, health).status(cluster);
     }
 

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /** The shard's loop for as long as a store is open: what was left to be done for it is not done after that. */
 final class StoreLoop implements ShardLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
 
     private final ShardLoop loop;
     private final Runnable reopen;

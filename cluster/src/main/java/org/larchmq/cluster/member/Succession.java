@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Links;
+import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 
@@ -12,7 +12,7 @@ import org.larchmq.cluster.quorum.VoterSet;
  * Chooses on the leader who leads next. A leader gives way by itself only to a broker of a better rank, so that two brokers do not
  * hand over to each other in turn. Made for one decision, on the shard's loop.
  */
-record Succession(Life life, Card self, Links links, Health health) {
+record Succession(Life life, Card self, Peers links, Health health) {
     /** A broker that has been back for less is still busy with its start, or may fail again. */
     private static final long SETTLED_NANOS = 10_000_000_000L;
 

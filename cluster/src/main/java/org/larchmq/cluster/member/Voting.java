@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.larchmq.cluster.link.Card;
-import org.larchmq.cluster.link.Links;
+import org.larchmq.cluster.link.Peers;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
 import org.larchmq.cluster.quorum.core.Quorum;
@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
  * their common settings in the log. On the shard's loop.
  */
 final class Voting {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
 
     private final ClusterSettings cluster;
-    private final Links links;
+    private final Peers links;
     private final Set<ReplicaId> named = new HashSet<>();
     private ReplicaId preferred;
 
-    Voting(ClusterSettings cluster, Links links) {
+    Voting(ClusterSettings cluster, Peers links) {
         this.cluster = cluster;
         this.links = links;
     }

@@ -9,6 +9,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedLoad;
+import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.broker.upkeep.Scrub;
 import org.larchmq.cluster.disk.QuorumFile;
@@ -267,6 +268,11 @@ final class SimulatedMember implements Life.Listener, Front {
         if (Objects.equals(news, toldNews)) return;
         toldNews = news;
         cluster.tellNews(this);
+    }
+
+    @Override
+    public ShardNetwork network() {
+        return ShardNetwork.NONE;
     }
 
     // ---- the front

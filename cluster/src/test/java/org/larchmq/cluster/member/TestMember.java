@@ -270,19 +270,21 @@ final class TestMember implements Front, AutoCloseable {
 
     /** Has it hear what another broker might say. */
     void tell(Card from, News news) {
-        loop.submit(() -> member.told(from, news)).syncUninterruptibly();
+        loop.submit(() -> member.replica().told(from, news)).syncUninterruptibly();
     }
 
     void receive(Envelope envelope) {
-        loop.submit(() -> member.received(envelope)).syncUninterruptibly();
+        loop.submit(() -> member.replica().received(envelope)).syncUninterruptibly();
     }
 
     Card card() {
-        return loop.submit(member::card).syncUninterruptibly().getNow();
+        return loop.submit(member.replica()::card).syncUninterruptibly().getNow();
     }
 
     int epoch() {
-        return loop.submit(() -> member.news().epoch()).syncUninterruptibly().getNow();
+        return loop.submit(() -> member.replica().news().epoch())
+                .syncUninterruptibly()
+                .getNow();
     }
 
     /** Asks a second question and then the status if a command is done, with nothing in between. Empty if it is not done. */

@@ -18,6 +18,14 @@ final class ClusterOptions {
     private String name;
 
     @Option(
+            names = "--shard",
+            paramLabel = "NAME",
+            description =
+                    "Replicate this shard instead of main; short for --set cluster.shard=NAME. With --bootstrap and"
+                            + " --seed, add the shard to a running cluster.")
+    private String shard;
+
+    @Option(
             names = "--bootstrap",
             description = "Create the cluster, keeping a standalone broker's messages. Use it once, on the first"
                     + " broker. Ignored if the data directory or a seed already belongs to a cluster.")
@@ -33,6 +41,7 @@ final class ClusterOptions {
     List<Given> settings() {
         List<Given> given = new ArrayList<>();
         if (name != null) given.add(new Given("cluster.name", name, Origin.option("--cluster")));
+        if (shard != null) given.add(new Given("cluster.shard", shard, Origin.option("--shard")));
         if (!seeds.isEmpty()) given.add(new Given("cluster.seeds", String.join(",", seeds), Origin.option("--seed")));
         return given;
     }

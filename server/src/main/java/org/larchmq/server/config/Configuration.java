@@ -28,6 +28,7 @@ import org.larchmq.broker.settings.LoopTuning;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.settings.TlsSettings.ClientCertificates;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.cluster.member.Reach;
@@ -241,7 +242,12 @@ public final class Configuration {
      * @throws ConfigException as {@link #brokerSettings} does
      */
     public Optional<ClusterSettings> cluster(boolean bootstrap) {
-        if (parsed(SettingKeys.CLUSTER_NAME).equals(SettingKey.AUTO)) return Optional.empty();
+        String shard = textOrEmpty(SettingKeys.CLUSTER_SHARD);
+        if (parsed(SettingKeys.CLUSTER_NAME).equals(SettingKey.AUTO)) {
+            if (!shard.isEmpty())
+                throw outOfRange("cluster.shard needs a cluster; add --cluster NAME or set cluster.name");
+            return Optional.empty();
+        }
 
         try {
             Path password = file(SettingKeys.DISCOVERY_PASSWORD, Path.of(""));
@@ -261,7 +267,8 @@ public final class Configuration {
                             portAfterPlain(SettingKeys.GROUP_PORT, 4),
                             text(SettingKeys.DISCOVERY),
                             textOrEmpty(SettingKeys.DISCOVERY_USER),
-                            password == null ? Password.NONE : Password.inFile(password))));
+                            password == null ? Password.NONE : Password.inFile(password)),
+                    shard.isEmpty() ? ShardInfo.MAIN : shard));
         } catch (IllegalArgumentException e) {
             throw outOfRange(e.getMessage());
         }

@@ -308,6 +308,9 @@ public final class SettingKeys {
             TEXT,
             "the broker is standalone",
             "Name of the high-availability cluster, the same on all members. See docs/operate/cluster.md.");
+    static final SettingKey CLUSTER_SHARD =
+            optional("cluster.shard", TEXT, "the shard main", "The shard that this broker replicates.");
+
     static final SettingKey CLUSTER_SEEDS = optional(
             "cluster.seeds",
             LIST,

@@ -1,0 +1,489 @@
+package org.larchmq.cluster.member;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.sharding.ShardNetwork;
+import org.larchmq.broker.sharding.ShardRecords;
+import org.larchmq.broker.state.MetadataRecords;
+import org.larchmq.broker.upkeep.FollowerStore;
+import org.larchmq.cluster.disk.QuorumFile;
+import org.larchmq.cluster.disk.StoreLog;
+import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.Exchange;
+import org.larchmq.cluster.link.News;
+import org.larchmq.cluster.link.Peers;
+import org.larchmq.cluster.link.Refusal;
+import org.larchmq.cluster.link.Vitals;
+import org.larchmq.cluster.naming.LocalShard;
+import org.larchmq.cluster.quorum.Envelope;
+import org.larchmq.cluster.quorum.ReplicaId;
+import org.larchmq.cluster.quorum.core.Quorum;
+import org.larchmq.cluster.status.ClusterStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This broker's replica of its shard, through all the times that its store is opened: joining, following, leading and leaving. It
+ * has no sockets and no threads of its own, so simulations run it unchanged. Confined to the shard's event loop unless a method
+ * says otherwise.
+ */
+@NullMarked
+@SuppressWarnings("NullAway") // membership, roster and life are set in this order while the replica starts
+final class ShardReplica implements Exchange, Life.Listener, LocalShard {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLog.NAME);
+
+    /** Time for the followers to learn that their shard was removed. */
+    private static final long RETIREMENT_MILLIS = 2_000;
+
+    private final ClusterSettings cluster;
+    private final BrokerSettings settings;
+    private final Workplace place;
+    private final Front front;
+    private final Peers links;
+    private final Inbox inbox;
+    private final Environment process;
+    private final Directory directory;
+    private final Joining joining;
+    private final Health health;
+    private final Voting voting;
+    private final Operator operator;
+    private final Looks looks;
+    private final LongSupplier now;
+    private final CompletableFuture<Void> joined = new CompletableFuture<>();
+
+    private Card self;
+    private QuorumFile membership; // null until this broker belongs to a cluster
+    private Roster roster;
+    private Life life; // null until the store is open
+    private Departure departure; // null unless this broker makes room for another leader
+    private final Reports reports = new Reports();
+    private int toldEpoch = -1;
+    private ReplicaId toldLeader;
+    private ShardRuntime toldShard;
+    private MetadataRecords metadata; // of the last life
+    private boolean leaves;
+    private boolean closed;
+
+    /** What the process provides. */
+    interface Environment {
+        /** The text of the {@link SharedSettings} as they are now. */
+        String sharedSettings();
+
+        int groupPort();
+
+        /** Dials the replicas that are not connected. Called at each of the {@link Looks}. */
+        void connect(List<String> voterAddresses, Health health);
+
+        /** Whether one {@link #connect} a second is enough. */
+        boolean isCalm();
+
+        /** Either end has rejected a link. */
+        void linkRejected(String address);
+
+        /** The leader or the connected replicas have changed. */
+        void standingChanged();
+
+        ShardNetwork network();
+    }
+
+    ShardReplica(
+            ClusterSettings cluster,
+            BrokerSettings settings,
+            Workplace place,
+            Directory directory,
+            Card self,
+            Peers links,
+            Front front,
+            Environment process) {
+        this.self = self;
+        this.cluster = cluster;
+        this.settings = settings;
+        this.place = place;
+        this.front = front;
+        this.links = links;
+        this.inbox = new Inbox(links, place.loop(), new CatchUpPace(cluster.catchUpRateBytes()));
+        this.directory = directory;
+        this.joining = new Joining(cluster);
+        this.process = process;
+        this.health = new Health(place, process::groupPort);
+        this.voting = new Voting(cluster, links);
+        this.operator = new Operator(cluster, health, voting, links, this::handOver);
+        this.looks = new Looks(place.loop(), this::sayHowItIs, this::look, this::isCalm);
+        long originNanos = place.clock().nanoTime();
+        this.now = () -> place.clock().nanoTime() - originNanos;
+    }
+
+    // ---- the beginning
+
+    /** Completes when this broker belongs to its shard and the store is open, or with a {@link CannotJoin}. Any thread. */
+    CompletableFuture<Void> joined() {
+        return joined;
+    }
+
+    /** Opens the store of a member. Without a membership, joins the shard of the first suitable peer. */
+    void start(@Nullable QuorumFile found) {
+        if (found != null) belongTo(found);
+        looks.run();
+    }
+
+    private void belongTo(QuorumFile file) {
+        membership = file;
+        long clusterId = file.identity().clusterId();
+        self = self.of(clusterId, file.identity().replica());
+        roster = new Roster(clusterId, self.release().featureLevel());
+        Reports.joined(self);
+        links.introduce();
+        onFiles(this::openStore);
+    }
+
+    /** Runs a task on the thread for files; a failure stops the broker. Any thread. */
+    void onFiles(Runnable task) {
+        place.files().execute(() -> {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                place.loop().execute(() -> failed(e));
+            }
+        });
+    }
+
+    void failed(Throwable cause) {
+        joined.completeExceptionally(cause);
+        if (!joined.isCompletedExceptionally()) front.cannotGoOn(cause); // a start that fails says its first reason
+    }
+
+    // ---- lives
+
+    private void openStore() {
+        FollowerStore store = directory.openReplica(membership);
+        place.loop().execute(() -> live(store));
+    }
+
+    private void live(FollowerStore store) {
+        if (closed) {
+            store.close();
+            return;
+        }
+        int keptSegments = cluster.keepForReplicas();
+        try {
+            var log = new LogOfLife(store, directory.async(), roster, now, keptSegments, links::flush);
+            life = new Life(place, settings, front, this, log, this::nextQuorum);
+        } catch (RuntimeException e) {
+            failed(e); // first, since closing may fail too
+            store.close();
+            return;
+        }
+        metadata = store.state().metadata();
+        joined.complete(null);
+        life.begin();
+        OlderCopy.check(life, health, membership); // before a request for its vote is repeated
+        inbox.repeatTo(life, self);
+    }
+
+    private Quorum nextQuorum(StoreLog log) {
+        if (life != null) return new Quorum(life.quorum(), log, now.getAsLong());
+        var outbox = new HandOverGate(links, front, place.loop());
+        return new Quorum(
+                membership.identity(), log, membership, outbox, place.randomness()::nextLong, now.getAsLong());
+    }
+
+    @Override
+    public void over() {
+        Life ended = life;
+        tell(); // clients first: nothing is done for them any more
+        if (departure != null) departure.over();
+        if (leaves) return;
+        Runnable reopen = () -> {
+            ended.close();
+            openStore();
+        };
+        place.flush().execute(() -> onFiles(reopen)); // what these threads had to do for it is done then
+    }
+
+    // ---- now and then
+
+    private void look() {
+        process.connect(voterAddresses(), health);
+        if (membership == null) joining.sayIfLate();
+        if (life == null || life.isOver()) return;
+        Standing.members(self, links).forEach(roster::met); // the log may name older addresses
+        reports.look(life.leader() == null, () -> standing().missing());
+        if (life.replicas().isRemoved(self.replica())) removed(Joining.removed(cluster.name(), self.address()));
+        if (ShardRecords.isRetired(metadata, self.clusterId()))
+            place.loop().executeLater(this::retire, RETIREMENT_MILLIS);
+        reports.settings(self, life.replicas().settingsText());
+        boolean isUnwilling = health.isUnwilling(life.quorum().voters());
+        if (life.shard() == null || departure != null) return;
+        life.shard()
+                .shard()
+                .replicaFreeBytes(health.leastFreeBytes(life.quorum().voters()));
+        voting.update(life, self);
+        boolean wantsToGo = isUnwilling || life.damage().hasFailedRead();
+        new Succession(life, self, links, health).better(wantsToGo).ifPresent(this::handOver);
+    }
+
+    /** Whether all replicas are connected, one leads, and this one has no reason to step down. */
+    private boolean isCalm() {
+        if (life == null || life.isOver() || life.leader() == null || !process.isCalm()) return false;
+        if (health.isDrained() || life.damage().hasFailedRead()) return false;
+        List<ReplicaId> voters = life.quorum().voters().ids();
+        for (ReplicaId voter : voters) if (!voter.equals(self.replica()) && links.card(voter) == null) return false;
+        return voters.size() == cluster.replicas()
+                && self.settings().equals(life.replicas().settingsText());
+    }
+
+    private void retire() {
+        if (closed) return;
+        removed("shard '" + cluster.shard() + "' was removed from cluster '" + cluster.name()
+                + "', or replaced by a restored copy. Remedy: leave this"
+                + " broker stopped, or start it with an empty data directory");
+    }
+
+    private void sayIfSettingsChanged() {
+        String shared = process.sharedSettings();
+        if (shared.equals(self.settings())) return;
+        self = self.withSettings(shared);
+        links.introduce();
+        for (Card other : links.cards()) reports.differences(self, other);
+    }
+
+    private void sayHowItIs() {
+        sayIfSettingsChanged();
+        links.tell(health.own(life));
+    }
+
+    // ---- what others are told
+
+    @Override
+    public void stepped() {
+        Quorum quorum = life.quorum();
+        boolean isSameLeader = quorum.epoch() == toldEpoch && Objects.equals(quorum.leader(), toldLeader);
+        if (!isSameLeader || life.shard() != toldShard) tell();
+    }
+
+    private void tell() {
+        ReplicaId leader = life.leader();
+        toldEpoch = life.quorum().epoch();
+        if (leader != null && !leader.equals(toldLeader)) Reports.leader(leader, self, links.card(leader), toldEpoch);
+        toldLeader = leader;
+        toldShard = life.shard();
+        front(standing());
+        links.tell(news());
+    }
+
+    private void front(Standing standing) {
+        looks.hasten();
+        process.standingChanged();
+        boolean departs = departure != null && (leaves || departure.isOf(life) || standing.leader() == null);
+        if (!departs) departure = null;
+        boolean isSucceeded = life.isOver() && standing.leader() != null; // perhaps not by the one that was to lead
+        if (departs && !isSucceeded) departure.tellIfSuccessorIsGone(front, standing);
+        else if (toldShard != null && !life.isOver()) front.serve(toldShard, standing);
+        else front.follow(standing);
+    }
+
+    /** How the cluster stands, as far as this broker knows. On the shard's loop. */
+    Standing standing() {
+        return Standing.of(cluster.name(), life, self, toldShard != null, links, inbox.lastNews());
+    }
+
+    /** The feature level that the cluster has committed; 0 while it is not known. On the shard's loop. */
+    int committedFeatureLevel() {
+        return life == null || life.isOver() || life.replicas().isChanging()
+                ? 0
+                : life.replicas().featureLevel();
+    }
+
+    /** On the shard's loop. */
+    ClusterStatus status() {
+        return StatusCollector.collect(cluster, new ReplicaView(life, standing(), self), health);
+    }
+
+    /** Null until the store is open. */
+    @Nullable
+    Life life() {
+        return life;
+    }
+
+    @Override
+    public List<Card> members() {
+        return Standing.members(self, links);
+    }
+
+    @Override
+    public List<String> voterAddresses() {
+        return life == null
+                ? List.of()
+                : roster.addresses(life.quorum().voters().without(self.replica()));
+    }
+
+    @Override
+    public int leaderEpoch() {
+        boolean serves = life != null
+                && !life.isOver()
+                && life.shard() != null
+                && !life.shard().shard().isEnding();
+        return serves ? life.quorum().epoch() : 0;
+    }
+
+    @Override
+    public @Nullable MetadataRecords metadata() {
+        return metadata;
+    }
+
+    @Override
+    public ShardNetwork network() {
+        return process.network();
+    }
+
+    /** JGroups believes that the broker at an address is gone. */
+    void suspected(String address) {
+        inbox.suspected(address, life);
+    }
+
+    @Override
+    public Card card() {
+        return self;
+    }
+
+    @Override
+    public News news() {
+        List<Card> members = Standing.members(self, links);
+        if (life == null) return new News(0, null, members);
+        return new News(life.quorum().epoch(), life.leader(), members);
+    }
+
+    // ---- what others say
+
+    @Override
+    public Refusal refusal(Card other) {
+        Refusal refusal = joining.refusal(self, other, life == null || life.isOver() ? null : life.replicas());
+        if (refusal != null && !refusal.isFinal()) process.linkRejected(other.address());
+        return refusal;
+    }
+
+    @Override
+    public void met(Card other) {
+        links.tell(health.own(life));
+        if (membership == null) return; // it joins when the clocks are known to agree
+        if (roster.address(other.replica()).isEmpty()) LOG.info("Connected to the broker at {}", other.address());
+        reports.differences(self, other);
+        roster.met(other);
+        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
+    }
+
+    private void join(Card host) {
+        try {
+            if (!joining.mayJoin(self, host, health)) return;
+        } catch (CannotJoin e) {
+            failed(e);
+            return;
+        }
+        ReplicaId replica = self.replica();
+        self = self.of(host.clusterId(), replica); // asked once
+        onFiles(() -> {
+            QuorumFile file = directory.join(host.clusterId(), replica);
+            place.loop().execute(() -> belongTo(file));
+        });
+    }
+
+    @Override
+    public void lost(Card other) {
+        health.lost(other);
+        inbox.lost(other.replica());
+        looks.hasten();
+        if (closed || membership == null) return;
+        LOG.warn("LMQ513 Lost the connection to the broker at {}", other.address());
+        if (life != null && !Standing.servesCutOff(life, self, links)) front(standing());
+    }
+
+    @Override
+    public void told(Card other, News news) {
+        inbox.told(other, news, life, self);
+        if (life != null && life.isOver()) front(standing());
+    }
+
+    @Override
+    public void told(Card other, Vitals vitals) {
+        health.heard(other, vitals, life);
+        if (membership == null) join(other);
+        else if (life != null) OlderCopy.check(life, health, membership);
+    }
+
+    @Override
+    public void received(Envelope envelope) {
+        inbox.received(envelope, life);
+    }
+
+    @Override
+    public void refused(String address, Refusal refusal) {
+        if (membership == null) failed(new CannotJoin(refusal.why()));
+        else if (refusal.isFinal()) removed(refusal.why());
+        else {
+            reports.refused(address, refusal.why());
+            process.linkRejected(address);
+        }
+    }
+
+    @Override
+    public String answer(String question) {
+        return operator.answer(question, new ReplicaView(life, standing(), self));
+    }
+
+    // ---- the end
+
+    /** Has another broker lead, and goes on as its follower. */
+    Departure handOver(@Nullable ReplicaId next) {
+        if (departure != null && departure.isOf(life)) return departure; // commands are repeated until they are done
+        departure = new Departure(place, life, next);
+        departure.begin(front, standing(), links.card(next));
+        process.standingChanged();
+        return departure;
+    }
+
+    /** Its replica has no place in the cluster any more: whatever it did next would be of no use. */
+    private void removed(String why) {
+        if (leaves) return;
+        leaves = true;
+        onFiles(() -> {
+            directory.leaveRemoved(why);
+            place.loop().execute(() -> front.removed(why));
+        });
+    }
+
+    /**
+     * Has another broker lead, if this one does: what is in memory goes with it. Clients are sent on.
+     *
+     * @return ends when this broker leads no more, or could not find another leader in time; whether all was kept
+     */
+    CompletableFuture<Boolean> leave() {
+        CompletableFuture<Boolean> left = new CompletableFuture<>();
+        place.loop().execute(() -> {
+            leaves = true;
+            new Leaving(place, life, this::handOverToAny, left).begin();
+        });
+        return left;
+    }
+
+    private Departure handOverToAny() {
+        return handOver(new Succession(life, self, links, health).best().orElse(null));
+    }
+
+    /** Ends all work on the store. {@link #closeFiles} has to follow. */
+    void close() {
+        closed = true;
+        looks.stop();
+        if (life != null) life.end();
+    }
+
+    /** Closes the store, when none of the threads does anything any more. */
+    void closeFiles() {
+        if (life != null) life.close();
+    }
+}
