@@ -289,7 +289,7 @@
                 <phase>integration-test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <includes><include>**/ConsoleIT.java</include></includes>
+                  <includes><include>**/*ConsoleIT.java</include></includes>
                   <argLine>-Xmx2g</argLine>
                 </configuration>
               </execution>

@@ -3,10 +3,11 @@ import {useEffect, useState} from 'preact/hooks';
 
 const REFRESH_MILLIS = 3000;
 const PATIENCE_MILLIS = 30000;
+const MAX_SEARCH_REQUESTS = 10;
 // Several brokers may stand behind one proxy, each below a path of its own.
 const TOKEN = `larchmq token ${location.pathname}`;
 const VERSION = document.querySelector('meta[name=larchmq-console]').content;
-const UNREACHABLE = {message: 'the broker does not answer', remedy: 'check that it is running and reachable'};
+const UNREACHABLE = {message: 'the broker is not responding', remedy: 'check that it is running and reachable'};
 
 export const shared = {token: sessionStorage.getItem(TOKEN), me: null, loginProblem: null, outdated: false, notice: '', changes: 0};
 let redraw = () => {};
@@ -15,6 +16,9 @@ export function share(changed) {
   Object.assign(shared, changed);
   redraw();
 }
+
+/** Reloads everything on the page. */
+export const refresh = () => share({changes: shared.changes + 1});
 
 /** Draws the calling component again whenever something shared changes. For the root only. */
 export function useShared() {
@@ -49,7 +53,22 @@ async function request(path, options) {
   throw answer.remedy ? answer : UNREACHABLE;
 }
 
-export const get = (operation, values = {}) => request(`${operation.replace(' ', '/')}?${new URLSearchParams(given(values))}`);
+export function get(operation, values = {}) {
+  // An empty client id names the subscription without one; leaving it out would match any.
+  const query = new URLSearchParams({...values.subscription && {client: ''}, ...given(values)});
+  return request(`${operation.replace(' ', '/')}?${query}`);
+}
+
+/** Follows the continuations of a bounded scan until a page is full. */
+async function search(operation, values) {
+  let page = await get(operation, values);
+  for (let requests = 1; page.next && page.items.length < values.limit && requests < MAX_SEARCH_REQUESTS; requests++) {
+    const more = await get(operation, {...values, after: page.next});
+    const items = [...page.items, ...more.items];
+    page = {...page, ...more, items, note: items.length > 0 && !more.droppedEvents ? '' : more.note};
+  }
+  return page;
+}
 
 export const post = (operation, values = {}) => request(operation.replace(' ', '/'), {method: 'POST', body: JSON.stringify(values)});
 
@@ -74,19 +93,21 @@ function endLogin(loginProblem) {
  * Loads the answer of an operation: again after each change, and every few seconds while the tab is visible.
  * Contents are not live, since each look at them is audited. Returns {answer, problem}; neither while it loads.
  */
-export function useAnswer(operation, values = {}, live = true) {
+export function useAnswer(operation, values = {}, live = true, read = get) {
   const key = JSON.stringify([operation, values]);
   const [state, setState] = useState({});
   useEffect(() => {
     let timer;
     let wanted = true;
+    let followsChange = Boolean(shared.notice); // load once more, when jobs and consumers have reacted
     const later = () => timer = setTimeout(() => document.hidden ? later() : load(), REFRESH_MILLIS);
     async function load() {
-      const result = await get(operation, values).then(answer => ({answer}), problem => ({problem}));
+      const result = await read(operation, values).then(answer => ({answer}), problem => ({problem}));
       if (!wanted) return;
       const isPassing = result.problem && !(result.problem.status < 500);
       setState(before => ({key, answer: isPassing && before.key === key ? before.answer : undefined, ...result}));
-      if (live || isPassing) later();
+      if (live || isPassing || followsChange) later();
+      followsChange = false;
     }
     load();
     return () => {
@@ -96,3 +117,5 @@ export function useAnswer(operation, values = {}, live = true) {
   }, [key, shared.changes]);
   return state.key === key ? state : {};
 }
+
+export const useSearch = (operation, values) => useAnswer(operation, values, false, search);

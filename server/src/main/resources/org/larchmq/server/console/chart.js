@@ -2,7 +2,7 @@
 import {h} from 'preact';
 import {useLayoutEffect, useRef} from 'preact/hooks';
 import uPlot from 'uplot';
-import {number} from './format.js';
+import {number, zone} from './format.js';
 import {loaded, section} from './widgets.js';
 
 const HEIGHT = 130;
@@ -24,7 +24,7 @@ function options(lines, width) {
       {...axis, space: 90, size: 28, values: (plot, ticks) => ticks.map(clock)},
       {...axis, size: 46, space: 24, values: (plot, ticks) => ticks.map(compact)},
     ],
-    series: [{label: 'Time', value: legend(clock)}, ...Object.keys(lines).map((label, index) => ({
+    series: [{label: `Time (${zone()})`, value: legend(clock)}, ...Object.keys(lines).map((label, index) => ({
       label, value: legend(number), stroke: colour(index ? 'second' : 'accent'), dash: index ? [6, 3] : [], width: 2, points: {show: false},
     }))],
   };
@@ -53,10 +53,10 @@ function Chart({samples, lines}) {
 
 /** Draws the answer of the operation history. While the broker is away the page says so, and the charts stay. */
 export function charts(history) {
-  const chart = lines => loaded(history.answer ? {answer: history.answer} : history, ({items}) => items.length < 2
-    ? h('p', {class: 'chart empty'}, 'The chart begins in a few seconds.')
+  const chart = lines => loaded(history.answer ? {answer: {items: history.answer.items}} : history, ({items}) => items.length < 2
+    ? h('p', {class: 'chart empty'}, 'Collecting the first samples…')
     : h(Chart, {key: document.documentElement.dataset.theme, samples: items, lines}));
   return h('div', {class: 'halves'},
     section('Messages per second', chart({In: 'inPerSecond', Out: 'outPerSecond'})),
-    section('Unsettled messages', chart({Unsettled: 'unsettled'})));
+    section('Backlog', chart({Messages: 'unsettled'})));
 }

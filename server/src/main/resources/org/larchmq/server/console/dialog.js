@@ -16,13 +16,14 @@ export function action(label, operation, options) {
   return may(operation) && h('button', {type: 'button', class: deletes ? 'deletes' : null, onClick: open}, label);
 }
 
-function noticeOf({summary, job}) {
-  if (!job) return foreign(`${summary}.`);
+const noticeOf = ({summary, job, jobs = [job]}) => job ? jobs.map(jobNotice) : foreign(`${summary}.`);
+
+function jobNotice(job) {
   const stayed = job.held + job.failed;
   return [
-    link('jobs', {}, `Job ${job.id}`), ' (', foreign(job.what), ') ',
-    job.state === 'running' ? 'was started.' : `${job.state}: ${count(job.done, 'message')}. `,
-    stayed > 0 && `${count(stayed, 'message')} stayed: `, job.problem || job.held > 0 && 'consumers hold them.',
+    link('jobs', {}, `Job ${job.id}`), job.shard && ` on shard ${job.shard}`, ' (', foreign(job.what), ') ',
+    job.state === 'running' ? 'was started. ' : `${job.state}: ${count(job.done, 'message')}. `,
+    stayed > 0 && `${count(stayed, 'message')} skipped: `, job.problem || job.held > 0 && 'in flight to consumers.', ' ',
   ];
 }
 
@@ -71,7 +72,7 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
       problem && failure(problem),
       preview && h('p', {class: 'banner warning', role: 'status'}, foreign(`${preview.summary}.`), ' This cannot be undone.'),
       preview?.sample.length > 0 && table(
-        [column('For example', row => code(row.id)), column('Body', row => code(row.preview))], preview.sample.slice(0, 3)),
+        [column('Sample', row => code(row.id)), column('Body', row => code(row.preview))], preview.sample.slice(0, 3)),
       buttons(
         h('button', {type: 'button', onClick: close}, 'Back'),
         // The second click of a double click on Preview must not confirm.

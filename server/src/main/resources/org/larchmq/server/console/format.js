@@ -6,7 +6,15 @@ export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '
 
 export const sentence = text => /^(queue|topic):/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
-export const time = text => text ? new Date(text).toLocaleString(undefined, {dateStyle: 'medium', timeStyle: 'medium'}) : '';
+const TIME_PARTS = {
+  year: 'numeric', month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short',
+};
+
+export const time = text => text ? new Date(text).toLocaleString(undefined, TIME_PARTS) : '';
+
+export const preciseTime = text => new Date(text).toLocaleString(undefined, {...TIME_PARTS, fractionalSecondDigits: 3});
+
+export const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export const isTopic = destination => destination.startsWith('topic://');
 

@@ -5,27 +5,32 @@ import {logIn, logOut, may, share, shared, useAnswer, useShared} from './api.js'
 import {Dialog} from './dialog.js';
 import {href, route} from './route.js';
 import {failure, field, foreign, heading, loaded, note, submitted} from './widgets.js';
-import {Connection, Connections, Subscriptions} from './pages/clients.js';
+import {Connection, Connections} from './pages/clients.js';
+import {DeadLetters} from './pages/dead-letters.js';
 import {Destination, Destinations} from './pages/destinations.js';
-import {DeadLetters, Message} from './pages/messages.js';
+import {Message} from './pages/message.js';
 import {Overview, Settings} from './pages/overview.js';
 import {Jobs, Schedule, Transactions} from './pages/pending.js';
+import {Search, searchBox} from './pages/search.js';
 import {Audit, Security} from './pages/security.js';
+import {Subscription, Subscriptions} from './pages/subscriptions.js';
 
 const PAGES = [
   {name: 'overview', title: 'Overview', view: Overview, needs: 'overview'},
+  {name: 'search', title: 'Search', view: Search, needs: 'message find', below: 'search'},
   {name: 'destinations', title: 'Destinations', view: Destinations, needs: 'destination list'},
   {name: 'destination', title: 'Destination', view: Destination, needs: 'destination show', below: 'destinations'},
   {name: 'message', title: 'Message', view: Message, needs: 'message show', below: 'destinations'},
   {name: 'dead-letters', title: 'Dead letters', view: DeadLetters, needs: 'message dead'},
-  {name: 'schedule', title: 'Schedule', view: Schedule, needs: 'schedule list'},
+  {name: 'schedule', title: 'Delayed messages', view: Schedule, needs: 'schedule list'},
   {name: 'subscriptions', title: 'Subscriptions', view: Subscriptions, needs: 'subscription list'},
+  {name: 'subscription', title: 'Subscription', view: Subscription, needs: 'message browse', below: 'subscriptions'},
   {name: 'connections', title: 'Connections', view: Connections, needs: 'connection list'},
   {name: 'connection', title: 'Connection', view: Connection, needs: 'connection show', below: 'connections'},
   {name: 'transactions', title: 'Transactions', view: Transactions, needs: 'transactions list'},
   {name: 'jobs', title: 'Jobs', view: Jobs, needs: 'job list'},
   {name: 'security', title: 'Security', view: Security, needs: 'user list'},
-  {name: 'audit', title: 'Audit', view: Audit, needs: 'audit'},
+  {name: 'audit', title: 'Audit log', view: Audit, needs: 'audit'},
   {name: 'settings', title: 'Settings', view: Settings, needs: 'settings'},
 ];
 const THEME = 'larchmq theme';
@@ -63,7 +68,7 @@ function Login() {
 
 function sidebar(current) {
   return h('header', {class: shared.menu ? 'open' : ''},
-    h('button', {class: 'skip', onClick: focusPage}, 'Skip to the page'),
+    h('button', {class: 'skip', onClick: focusPage}, 'Skip to content'),
     h('a', {class: 'brand', href: href('overview')}, 'LarchMQ'),
     h('button', {class: 'menu', 'aria-expanded': Boolean(shared.menu), onClick: () => share({menu: !shared.menu})}, 'Menu'),
     h('nav', {'aria-label': 'Pages'}, PAGES.filter(page => !page.below && may(page.needs)).map(({name, title}) =>
@@ -92,6 +97,7 @@ function Frame() {
   shared.me = identity.answer;
   return h('div', {class: 'frame'},
     sidebar(page),
+    searchBox(),
     h('main', {tabindex: -1},
       upgradeBanner(),
       content(page),

@@ -1,7 +1,7 @@
 // The parts that pages are made of. Everything from the broker becomes a text node, never markup.
 import {h} from 'preact';
-import {useAnswer} from './api.js';
-import {isTopic, nameOf, number, sentence} from './format.js';
+import {refresh, useAnswer} from './api.js';
+import {isTopic, nameOf, number, sentence, zone} from './format.js';
 import {here, href, route} from './route.js';
 
 export const link = (page, values, ...content) => h('a', {href: href(page, values)}, ...content);
@@ -16,6 +16,8 @@ export const code = text => text !== '' && h('code', null, foreign(text));
 export const note = (...content) => h('p', {class: 'note'}, ...content);
 
 export const buttons = (...content) => h('div', {class: 'buttons'}, ...content);
+
+export const refreshButton = () => h('button', {type: 'button', onClick: refresh}, 'Refresh');
 
 export const destinationLink = name => [link('destination', {name}, foreign(nameOf(name))), isTopic(name) && badge('topic')];
 
@@ -45,7 +47,9 @@ export function tabs(name, labels) {
 /** Shows that an answer loads, why it failed, or the answer. */
 export function loaded({answer, problem}, show) {
   return [
-    problem && failure(problem, answer && 'What you see is out of date.'),
+    problem && failure(problem, answer && 'The data shown is out of date.'),
+    answer?.missingShards && h('p', {class: 'banner warning', role: 'alert'}, h('strong', null, 'Incomplete. '),
+      `No response from ${answer.missingShards.length > 1 ? 'the shards' : 'shard'} ${answer.missingShards.join(', ')}, whose data is not included.`),
     answer ? show(answer) : !problem && h('p', {class: 'note', 'aria-busy': 'true'}, 'Loading…'),
   ];
 }
@@ -72,15 +76,25 @@ export function table(allColumns, rows, empty) {
       h('td', {class: kind, 'data-label': title}, cell(row) || null))))));
 }
 
-function List({operation, values, columns, empty, live, paged = true}) {
-  const place = `${operation.split(' ')[0]}-after`;
-  const after = route().values[place];
-  return loaded(useAnswer(operation, paged ? {limit: 50, ...values, after} : values, live), ({items, next, total}) => [
-    table(columns, items, next ? 'Nothing was found so far; the next page searches on.' : empty),
-    (after || next || total > items.length) && h('div', {class: 'pager'},
-      total != null && h('span', null, `${items.length} of ${number(total)}`),
-      after && h('a', {href: here({})}, 'First page'),
-      next && h('a', {href: here({[place]: next})}, 'Next page')),
+/** Links to the first and the next page. The cursor is kept in the address under the given name. */
+export function pager(cursor, {items, next, total}) {
+  const after = route().values[cursor];
+  return (after || next || total > items.length) && h('div', {class: 'pager'},
+    total != null && h('span', null, `${items.length} of ${number(total)}`),
+    after && h('a', {href: here({})}, 'First page'),
+    next && h('a', {href: here({[cursor]: next})}, 'Next page'));
+}
+
+/** Rows name their shards only in a cluster that has several. */
+const shardColumn = rows => rows.some(row => row.shards)
+  ? column('Shards', row => row.shards?.join(', '))
+  : rows.some(row => row.shard) && column('Shard', row => row.shard);
+
+function List({operation, values, columns: [first, ...others], empty, live, paged = true}) {
+  const cursor = `${operation.split(' ')[0]}-after`;
+  return loaded(useAnswer(operation, paged ? {limit: 50, ...values, after: route().values[cursor]} : values, live), page => [
+    table([first, shardColumn(page.items), ...others], page.items, page.next ? 'No match yet. The next page continues the search.' : empty),
+    pager(cursor, page),
   ]);
 }
 
@@ -91,10 +105,12 @@ export const list = (operation, options) => h(List, {operation, ...options});
 export function field(name, label, {options, value = '', rows, ...attributes} = {}) {
   const choices = options?.map(option => Array.isArray(option) ? option : [option, option]);
   const control = choices
-    ? h('select', {name}, choices.map(([own, text]) => h('option', {value: own, defaultSelected: own === value}, text)))
+    ? h('select', {name, ...attributes}, choices.map(([own, text]) => h('option', {value: own, defaultSelected: own === value}, text)))
     : h(rows ? 'textarea' : 'input', {name, rows, defaultValue: value, autocomplete: 'off', spellcheck: false, ...attributes});
-  return h('label', {key: name + value}, h('span', null, label), control);
+  return h('label', {key: name + value}, h('span', null, label, attributes.type === 'datetime-local' && ` (${zone()})`), control);
 }
+
+export const checkbox = (name, label) => h('label', {class: 'checkbox'}, h('input', {type: 'checkbox', name}), label);
 
 /** Handles the submission of a form with its values. */
 export const submitted = handle => event => {

@@ -24,6 +24,8 @@ import org.openqa.selenium.logging.LogEntry;
 
 /** Headless Chromium, operated as a person would: by the words on the page. */
 final class Browser implements AutoCloseable {
+    static final boolean SOAK = Boolean.getBoolean("soak");
+
     private static final Path SCREENSHOTS = Path.of("target/screenshots");
     private static final int HEIGHT = 800;
 
@@ -50,6 +52,9 @@ final class Browser implements AutoCloseable {
                         .build(),
                 options);
         driver.manage().timeouts().scriptTimeout(Duration.ofMinutes(2));
+        // not UTC, so that a time in the wrong zone fails a test
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", "Asia/Tokyo"));
+        driver.executeCdpCommand("Emulation.setLocaleOverride", Map.of("locale", "en-US"));
     }
 
     private static File onPath(String program) {
@@ -63,7 +68,7 @@ final class Browser implements AutoCloseable {
 
     static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(90))
+                .atMost(Duration.ofSeconds(Long.getLong("console.timeoutSeconds", 90)))
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
@@ -155,16 +160,29 @@ final class Browser implements AutoCloseable {
         return type("user", user).type("password", password).press(Keys.ENTER).sees("Log out");
     }
 
-    /** Takes screenshots in both widths and themes; axe judges each width and each theme. */
+    Browser search(String text) {
+        return type("q", text).press(Keys.ENTER).sees("Results for " + text);
+    }
+
+    Browser tick(String checkbox) {
+        eventually(() -> driver.findElement(By.name(checkbox)).click());
+        return this;
+    }
+
+    /** Checks the layout in both widths, takes a screenshot and runs axe. The soak tier does so in each width and theme. */
     void inspect(String name) throws IOException {
         Files.createDirectories(SCREENSHOTS);
         for (int width : new int[] {400, 1280}) {
             resize(width, HEIGHT);
+            eventually(() -> assertThat(script("return document.documentElement.scrollWidth"))
+                    .as("the width of " + name)
+                    .isEqualTo((long) width));
+            if (!SOAK && width == 400) continue;
             if (all("dialog").isEmpty())
                 resize(
                         width,
                         Math.min(2000, ((Number) script("return document.documentElement.scrollHeight")).intValue()));
-            for (String theme : List.of("dark", "light")) {
+            for (String theme : SOAK ? List.of("dark", "light") : List.of("light")) {
                 driver.executeCdpCommand(
                         "Emulation.setEmulatedMedia",
                         Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
@@ -178,9 +196,6 @@ final class Browser implements AutoCloseable {
                             .as("%s at %d px, %s", name, width, theme)
                             .isEmpty();
             }
-            assertThat(script("return document.documentElement.scrollWidth"))
-                    .as("the width of " + name)
-                    .isEqualTo((long) width);
         }
         resize(1280, HEIGHT);
     }

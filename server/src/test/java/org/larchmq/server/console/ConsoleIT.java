@@ -10,36 +10,27 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.LarchProcess;
-import org.larchmq.server.Shop;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.process.TestBrokers;
 import org.openqa.selenium.Keys;
 
 /** The console in a real browser, against a broker that is sending and delivering. Runs with {@code mvn -Pconsole verify}. */
-class ConsoleIT {
+class ConsoleIT extends ConsoleFixture {
     private static final String MARKUP = "<img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>";
 
     /** A page, the lowest role that sees it, and something that it shows. */
@@ -47,7 +38,7 @@ class ConsoleIT {
 
     private static final List<Visit> VISITS = List.of(
             new Visit("destinations", "destinations", ConsoleRole.VIEWER, "orders.eu"),
-            new Visit("destination", "destination?name=orders.eu", ConsoleRole.VIEWER, "Redelivered"),
+            new Visit("destination", "destination?name=orders.eu", ConsoleRole.VIEWER, "Unacknowledged"),
             new Visit(
                     "destination-settings",
                     "destination?name=topic://prices&tab=Settings",
@@ -61,6 +52,7 @@ class ConsoleIT {
             new Visit("dead-letters", "dead-letters", ConsoleRole.OPERATOR, "out of stock"),
             new Visit("schedule", "schedule", ConsoleRole.VIEWER, "reminders"),
             new Visit("subscriptions", "subscriptions", ConsoleRole.VIEWER, "catalogue"),
+            new Visit("subscription", "subscription?topic=topic://prices&name=catalogue", ConsoleRole.OPERATOR, "ID:"),
             new Visit("connections", "connections", ConsoleRole.VIEWER, "messages sent"),
             new Visit("connection", "connection?id=1", ConsoleRole.VIEWER, "clicks"),
             new Visit("transactions", "transactions", ConsoleRole.VIEWER, "1:01:01"),
@@ -74,105 +66,22 @@ class ConsoleIT {
             new Visit("settings", "settings?search=store", ConsoleRole.VIEWER, "store.flush"),
             new Visit("overview", "overview", ConsoleRole.VIEWER, "serving clients"));
 
-    @TempDir
-    private static Path downloads;
-
-    private static Browser browser;
-
-    @TempDir
-    private Path scratch;
-
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private AdministeredBroker broker;
-    private Shop shop;
-
-    @BeforeAll
-    static void startBrowser() {
-        browser = new Browser(downloads);
-    }
-
-    @AfterAll
-    static void stopBrowser() {
-        browser.close();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        try {
-            browser.assertClean();
-        } finally {
-            browser.open("about:blank");
-            for (AutoCloseable each : opened) each.close();
+    @Test
+    void eachRoleSeesItsPagesAndNoOthers() throws Exception {
+        startAs(ConsoleRole.NONE);
+        fill();
+        assertPagesOf(ConsoleRole.NONE);
+        for (ConsoleRole role : List.of(ConsoleRole.VIEWER, ConsoleRole.OPERATOR, ConsoleRole.ADMIN)) {
+            browser.clickIn("//header", "Log out").sees("Password");
+            broker.call("user set", "user", "ann", "roles", List.of(role.toString()));
+            browser.logIn("ann", broker.password);
+            assertPagesOf(role);
         }
     }
 
-    private <T extends AutoCloseable> T keep(T closeable) {
-        opened.push(closeable);
-        return closeable;
-    }
-
-    private void startAs(ConsoleRole role) throws Exception {
-        broker = keep(new AdministeredBroker(
-                        scratch,
-                        "limits.maxDestinations=200000",
-                        "limits.maxMessage=101MiB",
-                        "store.segmentSize=256MiB"))
-                .start();
-        keepBusy(broker.port());
-        shop = keep(new Shop(broker.port()));
-        broker.call(
-                "user set",
-                "user",
-                "ann",
-                "password",
-                broker.password,
-                "roles",
-                role == ConsoleRole.NONE ? List.of() : List.of(role.toString()));
-        browser.open(broker.url()).logIn("ann", broker.password);
-    }
-
-    /** Sends and receives on the queue "clicks" until the test ends, the connection is lost or the result is closed. */
-    private AutoCloseable keepBusy(int port) {
-        Shop busy = new Shop(port);
-        var consumer = busy.context.createConsumer(busy.context.createQueue("clicks"));
-        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
-        load.scheduleWithFixedDelay(
-                () -> {
-                    busy.send("clicks", 50);
-                    for (int i = 0; i < 50; i++) consumer.receive(1_000);
-                },
-                0,
-                100,
-                TimeUnit.MILLISECONDS);
-        AutoCloseable end = () -> {
-            if (load.isShutdown()) return;
-            load.shutdown();
-            load.awaitTermination(1, TimeUnit.MINUTES);
-            busy.close();
-        };
-        return keep(end);
-    }
-
-    private void fill() throws Exception {
-        shop.giveUp("orders.eu", 3, "out of stock");
-        shop.giveUp("invoices", 2, "unknown tax rate");
-        shop.send("orders.eu", 30);
-        shop.sendDelayed("reminders", 3);
-        shop.subscribe("prices", "catalogue");
-        shop.prepare("payments", 1);
-        broker.call("message copy", "queue", "orders.eu", "target", "invoices");
-        broker.call("history", "destination", "orders.eu");
-    }
-
-    private void assertHolds(String queue, long messages) {
-        eventually(() -> assertThat(broker.unsettled(queue)).isEqualTo(messages));
-    }
-
-    @ParameterizedTest
-    @EnumSource(ConsoleRole.class)
-    void aRoleSeesItsPagesAndNoOthers(ConsoleRole role) throws Exception {
-        startAs(role);
-        fill();
+    private static void assertPagesOf(ConsoleRole role) {
+        browser.search("orders")
+                .sees(role.includes(ConsoleRole.OPERATOR) ? "No stored message" : "requires the role operator");
         for (Visit visit : VISITS) {
             browser.go(visit.address)
                     .sees(role.includes(visit.role) ? visit.shows : "Your role does not allow this page");
@@ -188,11 +97,16 @@ class ConsoleIT {
     }
 
     @Test
-    void everyPageIsAccessibleInBothWidthsAndThemes() throws Exception {
+    void everyPageIsAccessibleAndFitsAPhone() throws Exception {
         startAs(ConsoleRole.ADMIN);
         fill();
         for (Visit visit : VISITS) browser.go(visit.address).sees(visit.shows).inspect(visit.name);
         eventually(() -> assertThat(browser.all("canvas")).hasSize(2));
+        browser.go("destinations?sort=out-per-second");
+        eventually(() -> assertThat(browser.all("tbody tr:first-child td"))
+                .startsWith("clicks")
+                .last()
+                .isNotEqualTo("0"));
         browser.go("dead-letters")
                 .click("Redrive")
                 .preview("Would redrive 3 messages")
@@ -207,8 +121,12 @@ class ConsoleIT {
                 .inspect("login");
     }
 
+    static List<ConsoleRole> operators() {
+        return Browser.SOAK ? List.of(ConsoleRole.OPERATOR, ConsoleRole.ADMIN) : List.of(ConsoleRole.OPERATOR);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"OPERATOR", "ADMIN"})
+    @MethodSource("operators")
     void everyActionOfAnOperatorWorks(ConsoleRole role) throws Exception {
         startAs(role);
         fill();
@@ -244,8 +162,8 @@ class ConsoleIT {
         browser.go("message?queue=DLQ&place=4L0")
                 .click("Hex")
                 .sees("7b 22")
-                .click("Redeliver")
-                .confirm("Redeliver", "Job");
+                .click("Redrive")
+                .confirm("Redrive", "Job");
         browser.go("dead-letters")
                 .clickInRow("tax", "Redrive")
                 .preview("Would redrive 2")
@@ -282,7 +200,7 @@ class ConsoleIT {
                 .confirm("Reset", "Unset");
         browser.click("Purge").sees("Would delete 11 messages").confirm("Purge", "Job");
         assertHolds("archive", 0);
-        browser.click("Delete queue").confirm("Delete queue", "Deleted").sees("Total in");
+        browser.click("Delete queue").confirm("Delete queue", "Deleted").sees("Out/s");
     }
 
     private void actOnWhatIsPending() throws Exception {
@@ -294,7 +212,7 @@ class ConsoleIT {
                 .confirm("Cancel message", "Cancelled")
                 .click("Cancel all")
                 .confirm("Cancel all", "Job")
-                .sees("No message waits");
+                .sees("no delayed messages");
         shop.prepare("payments", 2);
         browser.go("transactions")
                 .clickInRow("1:01", "Commit")
@@ -305,11 +223,11 @@ class ConsoleIT {
         browser.go("subscriptions").click("Delete").confirm("Delete", "Deleted").sees("There are no subscriptions");
         shop.failKey("steps", "first");
         shop.failKey("steps", "second");
-        browser.go("destination?name=steps&tab=Keys")
+        browser.go("destination?name=steps&tab=Message+groups")
                 .clickInRow("first", "Retry")
                 .confirm("Retry", "Redelivering")
-                .clickInRow("second", "Give up")
-                .confirm("Give up", "dead-letter queue");
+                .clickInRow("second", "Dead-letter")
+                .confirm("Dead-letter", "dead-letter queue");
         shop.send("invoices", 1_000);
         broker.call("destination purge", "queue", "invoices", "rate", 1);
         browser.go("jobs").click("Cancel job").confirm("Cancel job", "Job").sees("cancelled");
@@ -333,8 +251,8 @@ class ConsoleIT {
         browser.type("user", "bob")
                 .type("destination", "orders.eu")
                 .click("Test")
-                .sees("Yes. Role 'shop'");
-        browser.clickInRow("orders.#", "Revoke").confirm("Revoke", "Revoked").sees("No. ");
+                .sees("Allowed. Role 'shop'");
+        browser.clickInRow("orders.#", "Revoke").confirm("Revoke", "Revoked").sees("Denied. ");
         browser.clickInRow("bob", "Change")
                 .type("roles", "viewer")
                 .confirm("Change", "Changed")
@@ -358,7 +276,8 @@ class ConsoleIT {
         startAs(ConsoleRole.ADMIN);
         String name = MARKUP + "/../%#?&שלום" + "x".repeat(900);
         String encoded = URLEncoder.encode(name, UTF_8);
-        shop.giveUp(name, 1, MARKUP);
+        broker.call("destination set", "destination", "queue://>", "setting", "trace", "value", "on");
+        shop.fail(name, 1, MARKUP, n -> new IllegalStateException(MARKUP));
         shop.subscribe(MARKUP, "eu");
         shop.sendDelayed(name, 1);
         broker.call("message send", "destination", name, "text", MARKUP, "properties", Map.of("p", MARKUP));
@@ -369,6 +288,9 @@ class ConsoleIT {
                 "audit",
                 "message?queue=DLQ&place=4L0",
                 "message?place=4L2&queue=" + encoded,
+                "search?q=" + encoded,
+                "search?q="
+                        + broker.items("message browse", "queue", "DLQ").get(0).get("id"),
                 "destination?name=no" + encoded,
                 "destinations")) {
             assertThat(browser.go(page).sees(MARKUP).all("body img, body script"))
@@ -401,12 +323,12 @@ class ConsoleIT {
     void anAdministratorSetsAndRemovesLimitsOfAUser() throws Exception {
         startAs(ConsoleRole.ADMIN);
         browser.go("security")
-                .click("Set limits")
+                .click("Set quotas")
                 .type("connections", "3")
                 .type("consumers", "7")
                 .inspect("limits");
-        browser.confirm("Set limits", "Changed").sees("connections 3, consumers 7");
-        browser.click("Set limits").type("connections", "0").confirm("Set limits", "Changed");
+        browser.confirm("Set quotas", "Changed").sees("connections 3, consumers 7");
+        browser.click("Set quotas").type("connections", "0").confirm("Set quotas", "Changed");
         assertThat(broker.items("user list").get(0)).containsEntry("limits", Map.of("consumers", 7L));
     }
 
@@ -455,9 +377,9 @@ class ConsoleIT {
                 AdminClient.of(RunningBroker.read(brokers.get(2).data).orElseThrow());
         Object ticket = follower.call("console", Map.of()).get("token");
         browser.open(follower.url() + "/#/login?ticket=" + ticket)
-                .sees("3 of 3 brokers", "of the cluster test", "Clients connect to", "those of the leader")
+                .sees("3 of 3 brokers", "of the cluster test", "Client address", "come from the leader")
                 .inspect("cluster");
-        browser.go("settings?search=store").click("The leader").sees("Each broker has settings", "store.flush");
+        browser.go("settings?search=store").click("The leader").sees("its own settings", "store.flush");
         brokers.get(1).process.kill();
         browser.go("overview").sees("2 of 3 brokers", "unreachable").inspect("cluster-broker-away");
     }
@@ -509,11 +431,11 @@ class ConsoleIT {
         owner.call("destination create", Map.of("destination", "orders"));
         browser.open(proxy.url() + "#/destinations").logIn("ann", password).sees("orders", "clicks");
         process.kill();
-        browser.sees("does not answer", "out of date", "orders").inspect("broker-down");
+        browser.sees("is not responding", "out of date", "orders").inspect("broker-down");
         startBehind(proxy, port); // a client that waits for its broker can end now
         load.close();
         keepBusy(port);
-        browser.sees("the broker has restarted").logIn("ann", password).sees("Total in", "orders", "clicks");
+        browser.sees("the broker has restarted").logIn("ann", password).sees("Out/s", "orders", "clicks");
         proxy.upgraded = true;
         browser.sees("The broker was upgraded");
     }
@@ -528,6 +450,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("soak")
     void itCopesWithManyQueuesALongQueueAndAHugeMessage() throws Exception {
         startAs(ConsoleRole.OPERATOR);
         for (int first = 0; first < 100_000; first += 1_000) {
@@ -548,7 +471,7 @@ class ConsoleIT {
         browser.go("destinations?sort=unsettled")
                 .sees("1,000,000")
                 .click("long")
-                .type("last", "The last")
+                .type("last", "Last")
                 .click("Browse")
                 .sees("{\"order\":999999,");
         browser.click("Purge").sees("Would delete 1,000,000 messages");

@@ -1,17 +1,22 @@
-// Connections, their consumers, and the subscriptions of topics.
+// Connections and their consumers.
 import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
-import {age, count, nameOf} from '../format.js';
+import {count} from '../format.js';
 import {href} from '../route.js';
 import {
-  actions, badge, code, column, destinationLink, facts, figure, filters, foreign, heading, link, list, loaded, section,
+  actions, code, column, destinationLink, facts, figure, filters, foreign, heading, link, list, loaded, section,
 } from '../widgets.js';
 
 const userOf = ({user}) => user ? foreign(user) : h('span', {class: 'note'}, 'anonymous');
-const connectionLink = id => link('connection', {id}, `Connection ${id}`);
-const closeAction = (id, then) => action('Close', 'connection close',
-  {title: `Close connection ${id}`, help: 'What it holds is delivered again. The client may reconnect.', values: {id}, destroys: true, then});
+const connectionLink = (id, shard) => link('connection', {id, shard}, `Connection ${id}`);
+const closeAction = ({id, shard}, then) => action('Close', 'connection close', {
+  title: `Close connection ${id}`,
+  help: 'This connection’s unacknowledged messages will be redelivered. The client may reconnect.',
+  values: {id, shard},
+  destroys: true,
+  then,
+});
 
 function activity({sent, consumers, browsers, transactions, temporaries}) {
   const open = {'consumer': consumers, 'browser': browsers, 'open transaction': transactions, 'temporary destination': temporaries};
@@ -23,32 +28,14 @@ export const consumers = values => list('consumer list', {
   values,
   empty: 'There are no consumers.',
   columns: [
-    values.connection ? column('Destination', row => destinationLink(row.destination)) : column('Connection', row => connectionLink(row.connection)),
+    values.connection ? column('Destination', row => destinationLink(row.destination)) : column('Connection', row => connectionLink(row.connection, row.shard)),
     !values.connection && column('User', userOf),
     !values.connection && column('Client id', 'client'),
     column('Selector', row => code(row.selector)),
-    figure('Holds', 'held'),
-    figure('Of these prefetched', 'prefetched'),
+    figure('Unacknowledged', 'held'),
+    figure('Prefetched', 'prefetched'),
   ],
 });
-
-export const subscriptions = destination => list('subscription list', {
-  values: {destination},
-  empty: 'There are no subscriptions.',
-  columns: [
-    column('Subscription', row => [foreign(row.name || '(unnamed)'), row.durable && badge('durable'), row.shared && badge('shared')]),
-    !destination && column('Topic', row => link('destination', {name: row.destination}, foreign(nameOf(row.destination)))),
-    column('Client id', 'client'),
-    column('Selector', row => code(row.selector)),
-    figure('Lag', 'lag'),
-    figure('Oldest', row => age(row.lagSeconds)),
-    figure('Consumers', 'consumers'),
-    may('subscription delete') && actions(({name, client, durable, consumers}) =>
-      durable && consumers === 0 && action('Delete', 'subscription delete', {values: {name, client}, destroys: true})),
-  ],
-});
-
-export const Subscriptions = () => [heading('Subscriptions'), h('section', null, subscriptions())];
 
 export function Connections({values: {search}}) {
   return [heading('Connections'), h('section', null,
@@ -57,25 +44,25 @@ export function Connections({values: {search}}) {
       values: {search},
       empty: search ? 'No connection matches.' : 'No client is connected.',
       columns: [
-        {...column('Connection', row => connectionLink(row.id)), kind: 'whole'},
+        {...column('Connection', row => connectionLink(row.id, row.shard)), kind: 'whole'},
         column('User', userOf),
         column('Client id', 'client'),
         {...column('Address', 'address'), kind: 'whole'},
         column('Protocol', 'protocol'),
         column('Version', 'version'),
         column('Activity', activity),
-        may('connection close') && actions(row => closeAction(row.id)),
+        may('connection close') && actions(row => closeAction(row)),
       ],
     }))];
 }
 
-export function Connection({values: {id}}) {
-  const shown = useAnswer('connection show', {id});
-  return [heading(`Connection ${id}`, shown.answer && closeAction(id, href('connections'))), loaded(shown, ({connection}) => [
+export function Connection({values: {id, shard}}) {
+  const shown = useAnswer('connection show', {id, shard});
+  return [heading(`Connection ${id}`, shown.answer && closeAction({id, shard}, href('connections'))), loaded(shown, ({connection}) => [
     h('section', null, facts([
-      ['User', userOf(connection)], ['Client id', connection.client], ['Address', connection.address],
+      ['User', userOf(connection)], ['Client id', connection.client], ['Address', connection.address], ['Shard', shard],
       ['Protocol', connection.protocol], ['Version', connection.version], ['Activity', activity(connection)],
     ])),
-    section('Consumers', consumers({connection: id})),
+    section('Consumers', consumers({connection: id, shard})),
   ])];
 }

@@ -3,17 +3,31 @@ import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {charts} from '../chart.js';
 import {action} from '../dialog.js';
-import {age, isTopic, nameOf, number} from '../format.js';
-import {href} from '../route.js';
+import {age, count, isTopic, nameOf, number, size, time} from '../format.js';
+import {here, href} from '../route.js';
 import {
-  actions, badge, column, destinationLink, field, figure, filters, foreign, heading, link, list, loaded, table, tabs, tiles,
+  actions, badge, buttons, column, destinationLink, field, figure, filters, foreign, heading, list, loaded, note, table, tabs, tiles,
 } from '../widgets.js';
-import {consumers, subscriptions} from './clients.js';
+import {consumers} from './clients.js';
 import {messages, sendAction} from './messages.js';
 import {SETTING_COLUMNS} from './overview.js';
+import {cancelAllAction, delayedMessages} from './pending.js';
+import {replayAction} from './replay.js';
+import {subscriptions} from './subscriptions.js';
 
 const marks = ({paused, temporary, forDeadLetters}) =>
   [paused && badge('paused', 'warning'), temporary && badge('temporary'), forDeadLetters && badge('dead letters')];
+
+const STATISTICS = [
+  figure('Backlog', 'unsettled', 'unsettled'),
+  figure('Ready', 'ready'),
+  figure('Unacknowledged', 'unacknowledged'),
+  figure('Delayed', 'delayed', 'delayed'),
+  figure('Oldest', row => age(row.oldestSeconds)),
+  figure('Consumers', 'consumers', 'consumers'),
+  figure('In/s', 'inPerSecond', 'in-per-second'),
+  figure('Out/s', 'outPerSecond', 'out-per-second'),
+];
 
 export function Destinations({values: {search, kind, sort}}) {
   return [
@@ -27,15 +41,7 @@ export function Destinations({values: {search, kind, sort}}) {
       list('destination list', {
         values: {search, kind, sort},
         empty: search || kind ? 'No destination matches.' : 'There are no destinations yet. Each appears when a client first uses it.',
-        columns: [
-          column('Name', row => [destinationLink(row.destination), marks(row)], 'name'),
-          figure('Unsettled', 'unsettled', 'unsettled'),
-          figure('Oldest', row => age(row.oldestSeconds)),
-          figure('Delayed', 'delayed', 'delayed'),
-          figure('Consumers', 'consumers', 'consumers'),
-          figure('Total in', row => number(row.counts.in), 'in'),
-          figure('Total out', row => number(row.counts.out), 'out'),
-        ],
+        columns: [column('Name', row => [destinationLink(row.destination), marks(row)], 'name'), ...STATISTICS],
       })),
   ];
 }
@@ -48,44 +54,68 @@ export function Destination({values}) {
   const destination = values.name ?? '';
   const shown = useAnswer('destination show', {destination});
   const history = useAnswer('history', {destination});
+  const retention = useAnswer('destination retention', {destination}).answer?.items[0];
   const figures = shown.answer?.figures;
   return [
     heading([foreign(nameOf(destination)), badge(isTopic(destination) ? 'topic' : 'queue'), figures && marks(figures)],
-      figures && destinationActions(figures)),
-    loaded(shown, ({settings}) => [
+      figures && destinationActions(figures, retention)),
+    loaded(shown, () => [
       tiles(
-        ['Unsettled', number(figures.unsettled)],
-        ['Oldest', age(figures.oldestSeconds)],
-        ['Delayed', link('schedule', {destination}, number(figures.delayed))],
+        ['Ready', number(figures.ready), figures.oldestSeconds > 0 && `oldest pending: ${age(figures.oldestSeconds)}`],
+        ['Unacknowledged', number(figures.unacknowledged), `${number(figures.counts.redelivered)} redelivered`],
+        ['Delayed', tabLink('Delayed', number(figures.delayed))],
         ['Consumers', number(figures.consumers)],
-        ['Redelivered', number(figures.counts.redelivered), 'since the start'],
+        ['Total in', number(figures.counts.in), `${number(figures.counts.out)} out, since startup`],
         ['Dead-lettered', number(figures.counts.deadLettered), losses(figures)]),
       charts(history),
-      details(figures, settings, values),
+      details(shown.answer, retention, values),
     ]),
   ];
 }
 
-function destinationActions({destination, paused}) {
+function destinationActions({destination, paused}, retention) {
   const values = {destination};
   return [
     sendAction(destination),
+    retention && !isTopic(destination) && replayAction({queue: destination}),
     paused
       ? action('Resume', 'destination resume', {values, help: 'Consumers receive messages again.'})
-      : action('Pause', 'destination pause', {values, help: 'Consumers get no further messages, also after a restart. Senders go on.'}),
+      : action('Pause', 'destination pause', {values, help: 'Delivery stops until you resume it, even across restarts. Producers can still send.'}),
     !isTopic(destination) && action('Purge', 'destination purge', {values: {queue: destination}, destroys: true}),
     action(isTopic(destination) ? 'Delete topic' : 'Delete queue', 'destination delete', {values, destroys: true, then: href('destinations')}),
   ];
 }
 
-function details(figures, settings, values) {
+const tabLink = (tab, text) => h('a', {href: here({tab})}, text);
+
+const pending = ({destination: queue, forDeadLetters, delayed}, values) => messages({queue}, values, {
+  forDeadLetters,
+  empty: delayed > 0 ? ['No message is due yet.', tabLink('Delayed', `Show ${count(delayed, 'delayed message')}`)] : 'The queue is empty.',
+});
+
+function retained(queue, retention, values) {
+  if (!retention) {
+    return h('p', {class: 'empty'}, 'Retention is off, so consumed messages cannot be replayed.', tabLink('Settings', 'See the setting retention.time'));
+  }
+  return [
+    note(`${count(retention.messages, 'message')} (${size(retention.sizeBytes)}) retained since ${time(retention.since)}.`,
+      isTopic(queue) && ' To replay them, open a subscription.'),
+    retention.truncated && h('p', {class: 'banner warning'}, 'Retention is shorter than configured, because of a broker-wide limit or low disk space.'),
+    may('message browse') && messages({queue, retained: true}, values, {empty: 'No messages are retained yet.'}),
+  ];
+}
+
+function details({figures, settings, partitions}, retention, values) {
   const destination = figures.destination;
   const isQueue = !isTopic(destination);
   const parts = {
-    Messages: isQueue && may('message browse') && (() => messages(figures, values)),
+    Messages: isQueue && may('message browse') && (() => pending(figures, values)),
     Subscriptions: !isQueue && (() => subscriptions(destination)),
     Consumers: () => consumers({destination}),
-    Keys: isQueue && may('keys list') && (() => keys(destination)),
+    Delayed: () => [figures.delayed > 0 && buttons(cancelAllAction(destination)), delayedMessages(destination)],
+    Retained: () => retained(destination, retention, values),
+    Partitions: partitions && (() => table([column('Shard', 'shard'), ...STATISTICS.map(each => ({...each, sort: null}))], partitions)),
+    'Message groups': isQueue && may('keys list') && (() => keys(destination)),
     Settings: () => settingTable(destination, settings),
   };
   const [chosen, links] = tabs('tab', Object.keys(parts).filter(name => parts[name]));
@@ -95,17 +125,17 @@ function details(figures, settings, values) {
 const keys = queue => list('keys list', {
   values: {queue},
   live: false,
-  empty: 'No key (JMSXGroupID) is held or blocked.',
+  empty: 'No message group (JMSXGroupID) is assigned to a consumer or blocked.',
   columns: [
-    column('Key', 'name'),
-    column('State', 'state'),
-    figure('Held', 'held'),
-    figure('Waiting', 'waiting'),
+    column('Group', 'name'),
+    column('State', ({state}) => ({held: 'assigned', resting: 'retrying'}[state] ?? state)),
+    figure('Unacknowledged', 'held'),
+    figure('Pending', 'waiting'),
     figure('Failed attempts', 'attempts'),
-    column('Holder', 'holder'),
-    actions(({name: key, state}) => ['resting', 'parked'].includes(state) && [
-      action('Retry', 'keys retry', {values: {queue, key}, help: 'The first message of this key is tried again now.'}),
-      action('Give up', 'keys deadletter', {values: {queue, key}, help: 'Its first message becomes a dead letter, and the key goes on.'}),
+    column('Consumer', 'holder'),
+    actions(({name: key, shard, state}) => ['resting', 'parked'].includes(state) && [
+      action('Retry', 'keys retry', {values: {queue, key, shard}, help: 'Redelivers the first message of this group now.'}),
+      action('Dead-letter', 'keys deadletter', {values: {queue, key, shard}, help: 'Dead-letters the first message, so that the group continues.'}),
     ]),
   ],
 });

@@ -1,19 +1,23 @@
-// Messages: the list of a queue, one message, and the dead letters of all queues.
+// Lists of messages: the backlog of a queue or subscription, or what a destination retains.
 import {h} from 'preact';
-import {useState} from 'preact/hooks';
-import {get, given, share, shared, useAnswer} from '../api.js';
+import {given} from '../api.js';
 import {action} from '../dialog.js';
-import {bytesOf, count, hex, indented, nameOf, number, size, time} from '../format.js';
+import {size, time} from '../format.js';
 import {here, href} from '../route.js';
-import {
-  actions, badge, buttons, code, column, destinationLink, facts, failure, field, figure, filters, foreign, heading, link, list, loaded,
-  note, section, table, tabs,
-} from '../widgets.js';
+import {badge, buttons, code, column, destinationLink, field, figure, filters, foreign, link, list, note, refreshButton} from '../widgets.js';
+import {redriveAction} from './replay.js';
 
-const refresh = () => h('button', {type: 'button', onClick: () => share({changes: shared.changes + 1})}, 'Refresh');
-const target = () => field('target', 'To the queue', {required: true});
-const rate = () => field('rate', 'Messages per second', {type: 'number', min: 1, value: 2000});
-const selectorField = value => field('selector', 'Selector (empty for all messages)', {value});
+export const targetField = () => field('target', 'Target queue', {required: true});
+export const rateField = () => field('rate', 'Messages per second', {type: 'number', min: 1, value: 2000});
+export const selectorField = value => field('selector', 'Selector (empty for all messages)', {value});
+
+/** The parameters that name a list of messages. */
+export const sourceOf = ({queue, subscription, client = '', retained}) =>
+  ({queue, ...subscription && {subscription, client}, ...retained && {retained: true}});
+
+export const listAddress = ({queue, subscription, client, retained}) => subscription
+  ? href('subscription', {topic: queue, name: subscription, client})
+  : href('destination', {name: queue, tab: retained && 'Retained'});
 
 export const sendAction = destination => action('Send', 'message send', {
   title: 'Send a text message',
@@ -32,134 +36,55 @@ export const sendAction = destination => action('Send', 'message send', {
   }),
 });
 
-export function messages({destination: queue, forDeadLetters}, {selector, origin, cause, last, since}) {
+/** A single word such as 4711 or order-4711. A plain identifier is a valid selector on a boolean property. */
+const looksLikeKey = text => /^[\w:./-]+$/.test(text) && !/^[a-z_]\w*$/i.test(text);
+
+const columns = (source, forDeadLetters) => [
+  {
+    ...column('Message', ({place, id, held, consumed}) => [
+      link('message', {...source, place, id}, id), source.retained ? !consumed && badge('pending') : held && badge('unacknowledged'),
+    ]),
+    kind: 'whole',
+  },
+  {...source.retained ? column('Stored', message => time(message.time)) : column('Sent', message => time(message.sent)), kind: 'whole'},
+  forDeadLetters && {...column('Origin', ({trail}) => trail && destinationLink(trail.origin)), kind: 'name'},
+  !forDeadLetters && !source.retained && figure('Deliveries', 'deliveries'),
+  figure('Size', message => size(message.bodyBytes)),
+  {...column('Body', ({preview, trail}) => [code(preview), trail?.reason && note(foreign(trail.rootCause || trail.reason))]), kind: 'wide'},
+];
+
+export function messages(source, {selector = '', origin, cause, reason, exception, last, since}, {forDeadLetters, empty}) {
+  const form = filters('Browse',
+    ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
+    ['last', 'Show', {options: [['', 'First messages'], ['true', 'Last messages']]}],
+    ['since', source.retained ? 'Stored since' : 'Sent since', {type: 'datetime-local'}]);
+  if (looksLikeKey(selector.trim())) {
+    return [form, h('p', {class: 'empty'}, 'That looks like a key or an id rather than a selector.',
+      link('search', {q: selector.trim()}, `Search for ${selector}`))];
+  }
+  const group = given({origin, cause, reason, exception});
+  const hasGroup = Object.keys(group).length > 0;
+  const instant = since && new Date(since).toJSON();
+  // Jobs can filter on the time of storage, but not on the sender's timestamp.
+  const values = {...source, ...group, ...source.retained && given({from: instant})};
   const bulk = (label, operation, ...fields) => action(label, operation,
-    {title: `${label} messages`, destroys: true, values: given({queue, origin, cause}), fields: [...fields, selectorField(selector), rate()]});
+    {title: `${label} messages`, destroys: true, values, fields: [...fields, selectorField(selector), rateField()]});
   return [
-    filters('Browse',
-      ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
-      ['last', 'Begin with', {options: [['', 'The first'], ['true', 'The last']]}],
-      ['since', 'Sent since', {type: 'datetime-local'}]),
-    (origin || cause) && note('Only dead letters', origin && [' from ', code(origin)], cause && [' with the cause ', code(cause)], '. ',
-      h('a', {href: here({origin: '', cause: ''})}, 'Show all')),
+    form,
+    hasGroup && note('Only dead letters with ', Object.entries(group).map(([name, value], index) => [index > 0 && ' and ', `${name} `, code(value)]), '. ',
+      h('a', {href: here({origin: '', cause: '', reason: '', exception: ''})}, 'Show all')),
     h('div', {class: 'heading'},
-      buttons(note(selector || origin || cause ? 'All that match, of any age:' : 'All messages of the queue:'),
-        forDeadLetters && bulk('Redrive', 'message redrive'),
-        bulk('Move', 'message move', target()), bulk('Copy', 'message copy', target()), bulk('Delete', 'message delete')),
-      refresh()),
+      buttons(note(`All ${selector || hasGroup || values.from ? 'matching ' : ''}messages${since && !values.from ? ', of any age' : ''}:`),
+        forDeadLetters && redriveAction(values, {fields: [selectorField(selector), rateField()]}),
+        !source.retained && bulk('Move', 'message move', targetField()),
+        bulk('Copy', 'message copy', targetField()),
+        bulk('Delete', 'message delete')),
+      refreshButton()),
     list('message browse', {
-      values: {queue, selector, origin, cause, last, since: since && new Date(since).toJSON(), limit: 20},
+      values: {...values, selector, last, since: source.retained ? null : instant, limit: 20},
       live: false,
-      empty: selector || since || origin || cause ? 'No message matches.' : 'The queue is empty.',
-      columns: [
-        {...column('Message', ({place, id, held}) => [link('message', {queue, place, id}, id), held && badge('held')]), kind: 'whole'},
-        {...column('Sent', message => time(message.sent)), kind: 'whole'},
-        forDeadLetters ? column('From', ({trail}) => trail && destinationLink(trail.origin)) : figure('Deliveries', 'deliveries'),
-        figure('Size', message => size(message.bodyBytes)),
-        {...column('Body', message => code(message.preview)), kind: 'wide'},
-      ],
+      empty: selector || since || hasGroup ? 'No message matches.' : empty,
+      columns: columns(source, forDeadLetters),
     }),
   ];
-}
-
-export function Message({values: {queue = '', place, id}}) {
-  const shown = useAnswer('message show', {queue, place, id}, false);
-  const one = (label, operation, ...fields) => action(label, operation, {
-    title: `${label} this message`, destroys: true, values: {queue, place, id: shown.answer.message.id}, fields,
-    then: href('destination', {name: queue}),
-  });
-  const texts = object => Object.entries(object).map(([name, value]) => [name, code(JSON.stringify(value))]);
-  return [
-    heading(['Message in ', destinationLink(queue)], shown.answer && [
-      shown.answer.message.trail?.reason && one('Redeliver', 'message redrive'),
-      one('Move', 'message move', target()), one('Copy', 'message copy', target()), one('Delete', 'message delete'),
-    ]),
-    loaded(shown, ({message, headers, properties}) => [
-      section('Why it is here', whyHere(message)),
-      h('div', {class: 'halves'},
-        section('Headers', facts([
-          ['JMSMessageID', message.id], ['JMSTimestamp', time(message.sent)], ['JMSPriority', message.priority],
-          ...Object.entries(headers).map(([name, value]) => [name, foreign(value)]),
-        ])),
-        section('Properties', Object.keys(properties).length ? facts(texts(properties)) : note('None.'))),
-      h(Body, {queue, ...shown.answer}),
-    ]),
-  ];
-}
-
-function whyHere({trail, held, deliveries}) {
-  const state = `${held ? 'A consumer holds it' : 'Waiting for a consumer'}${deliveries ? `, delivered ${count(deliveries, 'time')} before` : ''}`;
-  if (!trail) return facts([['Origin', 'It was sent to this queue'], ['State', state]]);
-  return facts([
-    [trail.reason ? 'Given up by' : 'Taken from', destinationLink(trail.origin)],
-    ['Subscription', trail.subscription],
-    ['Reason', trail.reason],
-    ['Cause', code(trail.cause)],
-    ['When', trail.at && `${time(trail.at)}, after ${count(trail.attempts, 'attempt')}`],
-    ['Last consumer', trail.consumer],
-    ['Brought back', trail.redriven > 0 && count(trail.redriven, 'time')],
-    ['State', state],
-  ]);
-}
-
-// A component of its own, so that its progress does not draw the body again for each part.
-function Download({queue, message}) {
-  const [percent, setPercent] = useState(null);
-  const [problem, setProblem] = useState(null);
-  function start() {
-    setProblem(null);
-    download(queue, message, setPercent).catch(setProblem).finally(() => setPercent(null));
-  }
-  return [problem && failure(problem), h('button', {onClick: start, disabled: percent != null}, percent == null ? 'Download' : `${percent} %`)];
-}
-
-function Body({queue, message, text, base64, cut}) {
-  const json = text && indented(text);
-  const [view, links] = tabs('view', [text != null && 'Text', json && 'JSON', 'Hex'].filter(Boolean));
-  return section(`Body (${message.type}, ${size(message.bodyBytes)})`, [
-    links,
-    cut && note('This is the beginning of the body; the download has all of it.'),
-    h('pre', {tabindex: 0, class: view.toLowerCase()}, view === 'Hex' ? hex(bytesOf(base64)) : view === 'JSON' ? json : text),
-  ], h(Download, {queue, message}));
-}
-
-async function download(queue, {id, place, bodyBytes}, progress) {
-  const parts = [];
-  for (let read = 0; read < bodyBytes; read += parts.at(-1).length) {
-    progress(Math.floor(100 * read / bodyBytes));
-    const part = await get('message body', {queue, place, id, part: parts.length});
-    parts.push(bytesOf(part.base64));
-  }
-  // This type keeps browsers from rendering what a sender has written.
-  const address = URL.createObjectURL(new Blob(parts, {type: 'application/octet-stream'}));
-  Object.assign(document.createElement('a'), {href: address, download: `${id.replace(':', '-')}.bin`}).click();
-  setTimeout(() => URL.revokeObjectURL(address), 60000);
-}
-
-/** Adds up the groups of dead letters that the same filter would choose. */
-function merged(groups, filterOf) {
-  const rows = new Map();
-  for (const group of groups) {
-    const filter = {queue: group.queue, ...filterOf(group)};
-    const key = JSON.stringify(filter);
-    rows.set(key, {filter, messages: (rows.get(key)?.messages ?? 0) + group.messages});
-  }
-  return [...rows.values()].sort((one, other) => other.messages - one.messages);
-}
-
-export function DeadLetters() {
-  const groupTable = (first, rows) => table([
-    {...first, kind: 'half'},
-    column('Kept in', ({filter}) => foreign(nameOf(filter.queue))),
-    figure('Messages', ({filter: {queue, ...rest}, messages}) => link('destination', {name: queue, ...rest}, number(messages))),
-    actions(({filter}) => action('Redrive', 'message redrive',
-      {help: 'They go back to where they were given up, with new attempts.', destroys: true, values: filter, fields: [selectorField(), rate()]})),
-  ], rows, 'None of these messages was given up; they were sent or moved there.');
-  return [heading('Dead letters', refresh()), loaded(useAnswer('message dead', {}, false), ({messages, grouped, groups}) => messages === 0
-    ? h('section', null, h('p', {class: 'empty'}, 'There are no dead letters. A message comes here when its attempts are used up.'))
-    : [
-      grouped < messages && note(`These groups cover ${number(grouped)} of ${count(messages, 'message')}.`),
-      section('By cause', groupTable(column('Cause', row => code(row.filter.cause)), merged(groups, each => ({cause: each.cause || each.reason})))),
-      section('By origin', groupTable(column('Origin', row => destinationLink(row.filter.origin)), merged(groups, ({origin}) => ({origin})))),
-    ])];
 }

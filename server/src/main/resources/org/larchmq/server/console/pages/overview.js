@@ -17,13 +17,13 @@ export function Overview() {
       overview.phase === 'recovering' && h('progress', {max: 100, value: overview.recoveredPercent, 'aria-label': 'Recovery'}),
       overview.cluster && section(`Brokers of the cluster ${overview.cluster.name}`, brokers(overview.cluster)),
       overview.backlog && h(Figures, overview),
-      section('Checks', table([
+      section('Health checks', table([
         column('Check', check => sentence(check.name.replace('-', ' '))),
         column('Status', check => badge(check.status, check.status)),
-        {...column('Finding', 'detail'), kind: 'wide'},
-        checks[0].remedy && {...column('What to do', 'remedy'), kind: 'wide'},
+        {...column('Detail', 'detail'), kind: 'wide'},
+        checks[0].remedy && {...column('Remedy', 'remedy'), kind: 'wide'},
       ], checks)),
-      note(overview.cluster && overview.backlog && 'Figures and checks are those of the leader: ',
+      note(overview.cluster && overview.backlog && 'Statistics and health checks come from the leader. ',
         `LarchMQ ${overview.version}, running since ${time(overview.started)}`),
     ];
   })];
@@ -35,10 +35,10 @@ function Figures({backlog, store, connections}) {
   return [
     tiles(
       ['In per second', latest ? number(latest.inPerSecond) : '–', latest && `${number(latest.outPerSecond)} out`],
-      ['Unsettled', link('destinations', {sort: 'unsettled'}, number(backlog.unsettled)), count(backlog.deadLetters, 'dead letter')],
+      ['Backlog', link('destinations', {sort: 'unsettled'}, number(backlog.unsettled)), count(backlog.deadLetters, 'dead letter')],
       ['Queues', link('destinations', {kind: 'queue'}, number(backlog.queues)), count(backlog.topics, 'topic')],
       ['Connections', link('connections', {}, number(connections)), count(backlog.consumers, 'consumer')],
-      ['Disk free', size(store.diskFreeBytes), `the log has ${size(store.logBytes)}`],
+      ['Disk free', size(store.diskFreeBytes), `log: ${size(store.logBytes)}`],
       ['Message memory', size(store.memoryBytes), `of ${size(store.memoryLimitBytes)}`]),
     charts(history),
   ];
@@ -50,16 +50,16 @@ const brokers = cluster => table([
   column('State', ({state}) => badge(
     {'in step': 'in sync', behind: 'lagging', away: 'unreachable'}[state] ?? state,
     {away: 'critical', behind: 'warning'}[state] ?? 'ok')),
-  column('Clients connect to', 'clients'),
+  column('Client address', 'clients'),
   column('Version', 'version'),
-  figure('Behind', ({behindBytes}) => behindBytes != null && size(behindBytes)),
+  figure('Lag', ({behindBytes}) => behindBytes != null && size(behindBytes)),
   figure('Disk free', ({diskFreeBytes}) => diskFreeBytes != null && size(diskFreeBytes)),
 ], cluster.brokers);
 
 export const SETTING_COLUMNS = [
   column('Setting', 'name'),
   column('Value', setting => code(setting.value)),
-  column('Origin', ({origin}) => h('bdi', {class: origin === 'default' ? 'note' : ''}, origin)),
+  column('Source', ({origin}) => h('bdi', {class: origin === 'default' ? 'note' : ''}, origin)),
 ];
 
 /** In a cluster, lets a page that shows one broker choose it. Returns [the value of 'leader', what to show]. */
@@ -70,12 +70,12 @@ export function useBrokerChoice(remark) {
 }
 
 export function Settings({values: {search = '', only}}) {
-  const [leader, choice] = useBrokerChoice('Each broker has settings of its own. The buttons act on this broker.');
+  const [leader, choice] = useBrokerChoice('Each broker has its own settings. The buttons act on this broker.');
   const isShown = ({name, origin}) => name.toLowerCase().includes(search.toLowerCase()) && !(only && origin === 'default');
   return [
     heading('Settings',
       action('Set log level', 'logs level', {fields: [field('level', 'Level', {options: ['debug', 'info', 'warn', 'error'], value: 'info'})]}),
-      action('Reload', 'reload', {help: 'Reads larchmq.yaml again, checks all of it, and says what needs a restart.'})),
+      action('Reload', 'reload', {help: 'Reloads and validates larchmq.yaml, and lists the changes that need a restart.'})),
     h('section', null,
       choice,
       filters('Filter', ['search', 'Name contains'], ['only', 'Show', {options: [['', 'All'], ['changed', 'Changed from the default']]}]),

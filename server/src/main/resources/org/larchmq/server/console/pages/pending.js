@@ -3,39 +3,43 @@ import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
 import {age, count, number, sentence, size, time} from '../format.js';
-import {actions, badge, code, column, destinationLink, field, figure, filters, foreign, heading, list, note} from '../widgets.js';
+import {actions, badge, code, column, destinationLink, field, figure, filters, foreign, heading, link, list, note} from '../widgets.js';
 
-export function Schedule({values: {destination}}) {
-  return [
-    heading('Schedule', destination && action('Cancel all', 'schedule cancel', {values: {destination}, destroys: true})),
-    h('section', null,
-      filters('Filter', ['destination', 'Destination', {placeholder: 'orders, or topic://prices'}]),
-      list('schedule list', {
-        values: {destination},
-        empty: 'No message waits for its delivery time.',
-        columns: [
-          column('Due', row => time(row.due)),
-          column('Destination', row => destinationLink(row.destination)),
-          figure('Size', row => size(row.sizeBytes)),
-          {...column('Message', row => code(row.id)), kind: 'wide'},
-          may('schedule cancel') && actions(({id}) => [
-            action('Reschedule', 'schedule move', {
-              values: {id},
-              fields: [field('due', 'New delivery time', {type: 'datetime-local', required: true})],
-              convert: ({due}) => ({due: new Date(due).toJSON()}),
-            }),
-            action('Cancel message', 'schedule cancel', {values: {id}, destroys: true}),
-          ]),
-        ],
-      })),
-  ];
-}
+export const delayedActions = (id, then) => [
+  action('Reschedule', 'schedule move', {
+    values: {id},
+    fields: [field('due', 'New delivery time', {type: 'datetime-local', required: true})],
+    convert: ({due}) => ({due: new Date(due).toJSON()}),
+  }),
+  action('Cancel message', 'schedule cancel', {values: {id}, destroys: true, then}),
+];
+
+export const cancelAllAction = destination => action('Cancel all', 'schedule cancel', {values: {destination}, destroys: true});
+
+export const delayedMessages = destination => list('schedule list', {
+  values: {destination},
+  empty: 'There are no delayed messages.',
+  columns: [
+    {...column('Message', ({id, destination: queue}) => may('schedule show') ? link('message', {queue, id}, id) : id), kind: 'whole'},
+    column('Due', row => time(row.due)),
+    !destination && column('Destination', row => destinationLink(row.destination)),
+    figure('Size', row => size(row.sizeBytes)),
+    may('schedule cancel') && actions(({id}) => delayedActions(id)),
+  ],
+});
+
+export const Schedule = ({values: {destination}}) => [
+  heading('Delayed messages', destination && cancelAllAction(destination)),
+  h('section', null,
+    filters('Filter', ['destination', 'Destination', {placeholder: 'orders, or topic://prices'}]),
+    delayedMessages(destination)),
+];
 
 export function Transactions() {
-  const help = 'Decide only if its transaction manager or sender will not come back: other resources may have decided otherwise.';
+  const help = 'Complete a transaction manually only if its transaction manager or producer will not return: other resources may have a different outcome.';
   const decide = (label, verb, id) => action(label, `transactions ${verb}`, {values: {id}, destroys: true, help});
   return [heading('Transactions'), h('section', null, list('transactions list', {
-    empty: 'No prepared transaction or half message waits for a decision.',
+    empty: 'There are no in-doubt transactions or pending transactional messages.',
     columns: [
       column('Transaction', row => code(row.id)),
       column('State', row => badge(row.state.replaceAll('-', ' '))),
@@ -56,14 +60,14 @@ function progress({state, done, atMost, inDoubt, held, failed, problem}) {
     isRunning && h('progress', {max: atMost, value: done + held + failed, 'aria-label': 'Progress'}),
     isRunning ? `${number(done)} of at most ${number(atMost)}` : count(done, 'message'),
     !isRunning && inDoubt > 0 && `, perhaps up to ${inDoubt} more`,
-    held > 0 && note(`${number(held)} stayed with consumers`),
-    problem && note(failed > 0 && `${number(failed)} stayed. `, foreign(sentence(problem))),
+    held > 0 && note(`${number(held)} skipped: in flight to consumers`),
+    problem && note(failed > 0 && `${number(failed)} failed. `, foreign(sentence(problem))),
   ];
 }
 
 export function Jobs() {
   const remark = useAnswer('overview', {}, false).answer?.cluster
-    && note('These are the jobs of the present leader. A change of the leader interrupts jobs; the audit of the former one has them.');
+    && note('Jobs run on the leader. A failover interrupts them, and they then appear only in the former leader’s audit log.');
   return [heading('Jobs'), h('section', null, remark, list('job list', {
     paged: false,
     empty: 'There are no jobs. Moving, copying, redriving and purging messages start one.',
@@ -73,8 +77,8 @@ export function Jobs() {
       column('Progress', progress),
       figure('Per second', 'perSecond'),
       column('Started', job => [time(job.started), note('by ', foreign(job.user))]),
-      may('message move') && actions(({id, state}) =>
-        state === 'running' && action('Cancel job', 'job cancel', {values: {id}, help: 'What it has done stays done.'})),
+      may('message move') && actions(({id, shard, state}) =>
+        state === 'running' && action('Cancel job', 'job cancel', {values: {id, shard}, help: 'Messages that it has already processed are not restored.'})),
     ],
   }))];
 }

@@ -9,16 +9,16 @@ import {useBrokerChoice} from './overview.js';
 const PERMISSIONS = ['send', 'consume', 'browse', 'create', 'delete', 'manage'];
 const LIMITS = {
   connections: 'Connections',
-  sessions: 'Sessions that send',
+  sessions: 'Producing sessions',
   consumers: 'Consumers and browsers',
-  destinations: 'Destinations that the user has created',
+  destinations: 'Destinations created',
   messagesPerSecond: 'Messages per second',
   bytesPerSecond: 'Bytes per second',
 };
 
 function Verdict(question) {
   return loaded(useAnswer('permission test', question), ({allowed, reason}) =>
-    h('p', {class: `banner ${allowed ? 'ok' : 'warning'}`, role: 'status'}, h('strong', null, allowed ? 'Yes. ' : 'No. '),
+    h('p', {class: `banner ${allowed ? 'ok' : 'warning'}`, role: 'status'}, h('strong', null, allowed ? 'Allowed. ' : 'Denied. '),
       sentence(reason).split('`').map((part, index) => index % 2 ? code(part) : part), '.'));
 }
 
@@ -28,14 +28,14 @@ const userAction = (label, known) => action(label, 'user set', {
   fields: [
     !known && field('user', 'Name', {required: true}),
     field('password', known ? 'New password (empty keeps the old one)' : 'Password', {type: 'password', autocomplete: 'new-password'}),
-    field('roles', 'Roles, with commas between them', {value: known?.roles.join(', '), placeholder: 'viewer'}),
+    field('roles', 'Roles (comma-separated)', {value: known?.roles.join(', '), placeholder: 'viewer'}),
   ],
   convert: inputs => ({...given(inputs), roles: inputs.roles.split(',').map(role => role.trim()).filter(Boolean)}),
 });
 
-const limitsAction = ({user, limits}) => action('Set limits', 'user set', {
-  title: ['Limits of ', foreign(user)],
-  help: 'Each limit holds for all connections of the user together. An empty field or 0 means no limit.',
+const limitsAction = ({user, limits}) => action('Set quotas', 'user set', {
+  title: ['Quotas of ', foreign(user)],
+  help: 'A quota applies to all of the user’s connections together. An empty field or 0 means unlimited.',
   values: {user},
   fields: Object.entries(LIMITS).map(([name, label]) => field(name, label, {type: 'number', min: 0, value: limits[name]})),
   convert: inputs => ({
@@ -50,7 +50,7 @@ const users = () => section('Users', list('user list', {
   columns: [
     column('User', row => [foreign(row.user), !row.hasPassword && badge('certificate only')]),
     column('Roles', row => row.roles.join(', ')),
-    column('Limits', row => Object.entries(row.limits).map(([name, value]) => `${name} ${number(value)}`).join(', ') || 'none'),
+    column('Quotas', row => Object.entries(row.limits).map(([name, value]) => `${name} ${number(value)}`).join(', ') || 'none'),
     actions(row => [
       userAction('Change', row),
       limitsAction(row),
@@ -71,7 +71,7 @@ const roles = () => section('Roles', list('role list', {
         values: {role},
         fields: [
           field('permissions', `Permissions (${PERMISSIONS.join(', ')})`, {required: true, placeholder: 'send,consume'}),
-          field('pattern', 'On the destinations', {required: true, placeholder: 'orders.#'}),
+          field('pattern', 'Destination pattern', {required: true, placeholder: 'orders.#'}),
         ],
       }),
     ]),
@@ -79,11 +79,11 @@ const roles = () => section('Roles', list('role list', {
 }), action('Add role', 'role add', {fields: [field('role', 'Name', {required: true})]}));
 
 const permissions = () => section('Permissions', list('permission list', {
-  empty: 'Nothing is granted, so no client may do anything.',
+  empty: 'No permissions are granted, so all client requests are denied.',
   columns: [
     column('Role', 'role'),
-    column('May', row => row.permissions.replaceAll(',', ', ')),
-    column('On', row => code(row.pattern)),
+    column('Permissions', row => row.permissions.replaceAll(',', ', ')),
+    column('Destination pattern', row => code(row.pattern)),
     actions(row => action('Revoke', 'permission revoke',
       {values: row, help: `Role ${row.role} loses ${row.permissions} on ${row.pattern}, on open connections too.`})),
   ],
@@ -92,12 +92,12 @@ const permissions = () => section('Permissions', list('permission list', {
 export function Security({values: {user, permission, destination, loopback}}) {
   return [
     heading('Security'),
-    section('May this user do that?', [
+    section('Test authorization', [
       filters('Test',
         ['user', 'User', {required: true}],
         ['permission', 'Permission', {options: PERMISSIONS}],
         ['destination', 'Destination', {required: true, placeholder: 'orders.eu'}],
-        ['loopback', 'From', {options: [['', 'Another machine'], ['true', 'The broker’s machine']]}]),
+        ['loopback', 'From', {options: [['', 'A remote host'], ['true', 'Loopback']]}]),
       user && h(Verdict, {user, permission, destination, loopback}),
     ]),
     users(),
@@ -107,8 +107,8 @@ export function Security({values: {user, permission, destination, loopback}}) {
 }
 
 export function Audit({values: {search}}) {
-  const [leader, choice] = useBrokerChoice('Each broker has an audit file of its own. Changes and looks at messages are in that of the broker that led at the time.');
-  return [heading('Audit'), h('section', null,
+  const [leader, choice] = useBrokerChoice('Each broker has its own audit log. Changes and message access are recorded by the leader at the time.');
+  return [heading('Audit log'), h('section', null,
     choice,
     filters('Filter', ['search', 'Event contains', {placeholder: 'a user, an action or a destination'}]),
     list('audit', {
@@ -117,10 +117,10 @@ export function Audit({values: {search}}) {
       empty: 'No event matches.',
       columns: [
         {...column('Time', event => time(event.time)), kind: 'whole'},
-        {...column('Who', event => [foreign(event.user || 'anonymous'), note(`${event.address} · ${event.via}`)]), kind: 'whole'},
+        {...column('User', event => [foreign(event.user || 'anonymous'), note(`${event.address} · ${event.via}`)]), kind: 'whole'},
         {...column('Action', event => event.action), kind: 'whole'},
         column('Result', ({result}) => badge(result, result === 'ok' ? 'ok' : 'critical')),
-        {...column('What', ({target, detail}) => detail.includes(target) ? detail && foreign(detail) : [foreign(target), note(foreign(detail))]), kind: 'wide'},
+        {...column('Detail', ({target, detail}) => detail.includes(target) ? detail && foreign(detail) : [foreign(target), note(foreign(detail))]), kind: 'wide'},
         figure('Count', event => event.count > 0 && number(event.count)),
       ],
     }))];

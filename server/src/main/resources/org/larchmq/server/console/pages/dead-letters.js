@@ -1,0 +1,49 @@
+// The dead letters of all queues, grouped by failure and by origin.
+import {h} from 'preact';
+import {useAnswer} from '../api.js';
+import {count, nameOf, number} from '../format.js';
+import {
+  actions, code, column, destinationLink, figure, foreign, heading, link, loaded, note, refreshButton, section, table,
+} from '../widgets.js';
+import {rateField, selectorField} from './messages.js';
+import {redriveAction} from './replay.js';
+
+/** Adds up the groups that the same filter selects. */
+function merged(groups, filterOf) {
+  const rows = new Map();
+  for (const group of groups) {
+    const filter = filterOf(group);
+    const key = JSON.stringify([group.queue, filter]);
+    if (rows.has(key)) rows.get(key).messages += group.messages;
+    else rows.set(key, {...group, filter});
+  }
+  return [...rows.values()].sort((one, other) => other.messages - one.messages);
+}
+
+function rootCauseOf({exception, rootCause, messages}) {
+  const isKnown = exception !== 'none';
+  const text = isKnown ? rootCause.slice(`${exception}: `.length) : rootCause;
+  return [isKnown ? code(exception) : note('No exception recorded'), text && note(messages > 1 && 'For example: ', foreign(text))];
+}
+
+const groupTable = (columns, rows) => table([
+  ...columns,
+  column('Dead-letter queue', ({queue}) => foreign(nameOf(queue))),
+  figure('Messages', ({queue, filter, messages}) => link('destination', {name: queue, ...filter}, number(messages))),
+  actions(({queue, filter}) => redriveAction({queue, ...filter}, {fields: [selectorField(), rateField()]})),
+], rows, 'The messages in the dead-letter queues were sent or moved there, not dead-lettered.');
+
+export function DeadLetters() {
+  const result = useAnswer('message dead', {by: 'exception'}, false);
+  return [heading('Dead letters', refreshButton()), loaded(result, ({messages, grouped, groups}) => messages === 0
+    ? h('section', null, h('p', {class: 'empty'}, 'There are no dead letters. Messages that exhaust their delivery attempts appear here.'))
+    : [
+      grouped < messages && note(`These groups cover ${number(grouped)} of ${count(messages, 'message')}.`),
+      section('By reason and exception', groupTable(
+        [{...column('Reason', 'reason'), kind: 'name'}, {...column('Root cause', rootCauseOf), kind: 'wide'}],
+        merged(groups, ({reason, exception}) => ({reason, exception})))),
+      section('By origin', groupTable(
+        [{...column('Origin', row => destinationLink(row.origin)), kind: 'half'}],
+        merged(groups, ({origin}) => ({origin})))),
+    ])];
+}

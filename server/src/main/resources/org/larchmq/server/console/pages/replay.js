@@ -1,0 +1,38 @@
+// The two ways to deliver a message again: replay from retention, and redrive from a dead-letter queue.
+import {h} from 'preact';
+import {useState} from 'preact/hooks';
+import {action} from '../dialog.js';
+import {nameOf} from '../format.js';
+import {checkbox, field, foreign} from '../widgets.js';
+
+function StartFields() {
+  const [start, setStart] = useState('time');
+  return [
+    field('start', 'Start at', {
+      options: [['time', 'A point in time'], ['message', 'Message id'], ['beginning', 'The oldest retained message']],
+      onChange: event => setStart(event.target.value),
+    }),
+    start === 'time' && field('time', 'Time', {type: 'datetime-local', step: 1, required: true}),
+    start === 'message' && field('message', 'JMSMessageID', {required: true, placeholder: 'ID:…'}),
+  ];
+}
+
+/** Rewinds a queue or durable subscription to the message with this id, or to a position that the dialog asks for. */
+export const replayAction = ({queue, subscription, client}, id) => action(id ? 'Replay from here' : 'Replay', 'seek', {
+  title: ['Replay ', foreign(subscription || nameOf(queue))],
+  help: `Redelivers ${id ? 'this message and all retained messages after it' : 'all retained messages from a position on'}. Pending messages stay.`,
+  destroys: true,
+  values: {destination: queue, ...subscription && {subscription, client}},
+  fields: [!id && h(StartFields), checkbox('disconnect', 'Disconnect its consumers (open consumers prevent a replay)')],
+  convert: ({start, time, message, disconnect}) => ({
+    to: id ?? message?.trim() ?? (time ? new Date(time).toJSON() : start),
+    disconnect: Boolean(disconnect),
+  }),
+});
+
+export const redriveAction = (values, options) => action('Redrive', 'message redrive', {
+  help: 'Dead letters return to their original queue or subscription with their delivery attempts reset.',
+  destroys: true,
+  values,
+  ...options,
+});

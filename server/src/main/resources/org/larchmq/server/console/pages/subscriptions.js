@@ -1,0 +1,46 @@
+// The subscriptions of topics, and the backlog of one of them.
+import {h} from 'preact';
+import {may, useAnswer} from '../api.js';
+import {action} from '../dialog.js';
+import {age, nameOf, number} from '../format.js';
+import {actions, badge, code, column, destinationLink, figure, foreign, heading, link, list, note} from '../widgets.js';
+import {messages, sourceOf} from './messages.js';
+import {replayAction} from './replay.js';
+
+const nameCell = ({destination: topic, name, client, durable, shared}) => [
+  durable && may('message browse') ? link('subscription', {topic, name, client}, foreign(name)) : foreign(name || '(unnamed)'),
+  durable && badge('durable'),
+  shared && badge('shared'),
+];
+
+export const subscriptions = destination => list('subscription list', {
+  values: {destination},
+  empty: 'There are no subscriptions.',
+  columns: [
+    column('Subscription', nameCell),
+    !destination && column('Topic', row => link('destination', {name: row.destination}, foreign(nameOf(row.destination)))),
+    column('Client id', 'client'),
+    column('Selector', row => code(row.selector)),
+    figure('Ready', row => number(row.lag - row.unacknowledged)),
+    figure('Unacknowledged', 'unacknowledged'),
+    figure('Oldest', row => age(row.lagSeconds)),
+    figure('Consumers', 'consumers'),
+    may('subscription delete') && actions(({name, client, durable, consumers}) =>
+      durable && consumers === 0 && action('Delete', 'subscription delete', {values: {name, client}, destroys: true})),
+  ],
+});
+
+export const Subscriptions = () => [heading('Subscriptions'), h('section', null, subscriptions())];
+
+export function Subscription({values}) {
+  const {topic = '', name, client} = values;
+  const source = sourceOf({queue: topic, subscription: name, client});
+  const retention = useAnswer('destination retention', {destination: topic}).answer?.items[0];
+  return [
+    heading([foreign(name), badge('durable subscription')],
+      retention && replayAction(source),
+      action('Purge', 'destination purge', {values: source, destroys: true})),
+    note('Backlog on ', destinationLink(topic), client && [' for the client id ', code(client)]),
+    h('section', null, messages(source, values, {empty: 'The subscription has no pending messages.'})),
+  ];
+}
