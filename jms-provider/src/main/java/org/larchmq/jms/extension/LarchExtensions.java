@@ -16,6 +16,7 @@ import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.session.ExtensionAccess;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
 
 /**
  * The extensions that need more than a message property. Reached from any session, context or connection of LarchMQ,
@@ -126,7 +127,11 @@ public final class LarchExtensions {
 
     /** Cancels, moves and lists messages whose delivery time has not come. */
     public Schedule schedule() {
-        return new Schedule(command -> with(access -> access.administer(command)));
+        return new Schedule(
+                (shard, command) -> with(access -> access.administer(shard, command)),
+                destination -> with(access -> destination == null
+                        ? access.reachableFirst()
+                        : access.routes().readers(destination.kind(), destination.name())));
     }
 
     /** Prepares a replay of the retained messages of a queue. */
@@ -181,7 +186,23 @@ public final class LarchExtensions {
      * @param after empty for the first page, then {@code next()} of the previous one
      */
     public FoundMessage.Page find(String key, String after) {
-        return FoundMessage.Page.parse(with(access -> access.find(key, after)));
+        // The shards are searched one after the other. Except on main, the continuation is SHARD.TOKEN.
+        int dot = after == null ? -1 : after.indexOf('.');
+        String shard = dot < 0 ? Routes.MAIN : after.substring(0, dot);
+        return with(access -> {
+            List<String> shards = access.routes().shardNames();
+            if (!shards.contains(shard))
+                throw JmsErrors.illegalArgument(
+                        "the continuation is invalid, or its shard was removed; start again with \"\"");
+            FoundMessage.Page page =
+                    FoundMessage.Page.parse(access.find(shard, key, dot < 0 ? after : after.substring(dot + 1)));
+            if (!page.next().isEmpty())
+                return dot < 0 ? page : new FoundMessage.Page(page.messages(), shard + "." + page.next());
+            int following = shards.indexOf(shard) + 1;
+            return following == shards.size()
+                    ? page
+                    : new FoundMessage.Page(page.messages(), shards.get(following) + ".");
+        });
     }
 
     /** Work with a session of LarchMQ. */

@@ -8,9 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
+import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.message.ExtensionProperties;
+import org.larchmq.message.DestinationKind;
 
 /**
  * Messages whose delivery time has not come: cancelled, moved and listed. An answer is as durable as a message that was sent,
@@ -21,13 +24,16 @@ public final class Schedule {
     private static final int IDS_PER_REQUEST = 250;
 
     private final Asker asker;
+    private final Function<LarchDestination, List<String>> shards;
 
     /** Sends an administrative command, and returns the answer: lines of {@code name=value} with tabs between them. */
     interface Asker {
-        String ask(String command);
+        String ask(String shard, String command);
     }
 
-    Schedule(Asker asker) {
+    /** @param shards gives the shards of a destination; for null all, the reachable ones first */
+    Schedule(Asker asker, Function<LarchDestination, List<String>> shards) {
+        this.shards = shards;
         this.asker = asker;
     }
 
@@ -69,6 +75,13 @@ public final class Schedule {
             return String.join("\t", after, kind, name, millis(from), millis(to));
         }
 
+        /** Null unless the filter names a destination. */
+        private LarchDestination target() {
+            if (destination == null || !destination.contains("://")) return null;
+            DestinationKind kind = destination.startsWith("topic://") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+            return LarchDestination.of(kind, destination.substring(destination.indexOf("://") + 3));
+        }
+
         private static String millis(Instant instant) {
             return instant == null ? "" : String.valueOf(ExtensionProperties.millis(instant));
         }
@@ -90,12 +103,19 @@ public final class Schedule {
         Map<String, Answer> answers = new LinkedHashMap<>();
         List<String> ids = new ArrayList<>(messageIds);
         ids.forEach(Schedule::checkIsOneWord);
-        for (int from = 0; from < ids.size(); from += IDS_PER_REQUEST) {
-            List<String> some = ids.subList(from, Math.min(ids.size(), from + IDS_PER_REQUEST));
-            List<Map<String, String>> lines = ask("cancel " + String.join(" ", some));
-            for (int i = 0; i < some.size(); i++) answers.put(some.get(i), answer(lines.get(i)));
+        for (String shard : shards.apply(null)) {
+            cancel(shard, ids, answers);
+            ids.removeIf(id -> answers.get(id) != Answer.UNKNOWN);
         }
         return answers;
+    }
+
+    private void cancel(String shard, List<String> ids, Map<String, Answer> answers) {
+        for (int from = 0; from < ids.size(); from += IDS_PER_REQUEST) {
+            List<String> some = ids.subList(from, Math.min(ids.size(), from + IDS_PER_REQUEST));
+            List<Map<String, String>> lines = ask(shard, "cancel " + String.join(" ", some));
+            for (int i = 0; i < some.size(); i++) answers.put(some.get(i), answer(lines.get(i)));
+        }
     }
 
     /** The broker answers each word with a line, and spells the id its own way. */
@@ -108,7 +128,12 @@ public final class Schedule {
     /** Gives a message another delivery time: {@link Answer#MOVED}, or what became of it before. */
     public Answer move(String messageId, Instant due) {
         long dueMillis = ExtensionProperties.millis(due);
-        return answer(ask("move " + messageId + " " + dueMillis).get(0));
+        for (String shard : shards.apply(null)) {
+            Answer answer =
+                    answer(ask(shard, "move " + messageId + " " + dueMillis).get(0));
+            if (answer != Answer.UNKNOWN) return answer;
+        }
+        return Answer.UNKNOWN;
     }
 
     private static Answer answer(Map<String, String> line) {
@@ -117,7 +142,11 @@ public final class Schedule {
 
     /** Lists messages page by page. @param after empty for the first page, then what the page before has said as next */
     public Page list(Filter filter, String after) {
-        List<Map<String, String>> lines = ask("list " + filter.operands(after));
+        return ScheduleMerge.page(shards.apply(filter.target()), after, (shard, token) -> list(shard, filter, token));
+    }
+
+    private Page list(String shard, Filter filter, String after) {
+        List<Map<String, String>> lines = ask(shard, "list " + filter.operands(after));
         String next = lines.remove(0).get("next");
         List<Waiting> messages = new ArrayList<>(lines.size());
         for (Map<String, String> line : lines) {
@@ -133,18 +162,24 @@ public final class Schedule {
     /** Cancels all messages that a filter names. @param isDryRun whether they are only counted @return how many they are */
     public long cancelAll(Filter filter, boolean isDryRun) {
         long messages = 0;
+        for (String shard : shards.apply(filter.target())) messages += cancelAll(shard, filter, isDryRun);
+        return messages;
+    }
+
+    private long cancelAll(String shard, Filter filter, boolean isDryRun) {
+        long messages = 0;
         String next = "";
         do {
-            List<Map<String, String>> lines = ask((isDryRun ? "count " : "cancelall ") + filter.operands(next));
+            List<Map<String, String>> lines = ask(shard, (isDryRun ? "count " : "cancelall ") + filter.operands(next));
             next = lines.get(0).get("next");
             messages += Long.parseLong(lines.get(1).get("messages"));
         } while (!next.isEmpty());
         return messages;
     }
 
-    private List<Map<String, String>> ask(String request) {
+    private List<Map<String, String>> ask(String shard, String request) {
         List<Map<String, String>> lines = new ArrayList<>();
-        for (String line : asker.ask("schedule " + request).split("\n")) {
+        for (String line : asker.ask(shard, "schedule " + request).split("\n")) {
             Map<String, String> fields = new HashMap<>();
             for (String field : line.split("\t")) {
                 int equals = field.indexOf('=');

@@ -1,11 +1,7 @@
 package org.larchmq.jms.extension;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
@@ -21,7 +17,8 @@ import org.larchmq.jms.internal.message.ExtensionProperties;
  *
  * <p>Immutable; only the {@code to} methods contact the broker. They return once the seek is durable, and throw a
  * {@link jakarta.jms.JMSRuntimeException} if the position is outside the retained range or the subscription is in use. A seek is
- * never repeated after a failover: if the connection is lost during the call, the seek may or may not have happened.
+ * never repeated after a failover: if the connection is lost during the call, the seek may or may not have happened. A partitioned
+ * destination is rewound shard by shard, after a dry run on all of them.
  */
 @NullMarked
 public final class Seek {
@@ -63,7 +60,7 @@ public final class Seek {
 
     /** Replays all retained messages. */
     public Result toBeginning() {
-        return run("beginning");
+        return run(ShardedSeek.BEGINNING);
     }
 
     /** Replays from the first message that the broker stored, or that became due, at or after an instant. */
@@ -81,12 +78,6 @@ public final class Seek {
     }
 
     private Result run(String position) {
-        String command = Stream.concat(
-                        target.stream(), Stream.of(position, Boolean.toString(dryRun), Boolean.toString(disconnect)))
-                .map(operand -> URLEncoder.encode(operand, StandardCharsets.UTF_8))
-                .collect(Collectors.joining("\t", "seek ", ""));
-        List<String> lines =
-                extensions.with(access -> access.seek(command)).lines().toList();
-        return new Result(Long.parseLong(lines.get(0)), Integer.parseInt(lines.get(1)), lines.subList(2, lines.size()));
+        return extensions.with(access -> new ShardedSeek(access, target, disconnect).run(position, dryRun));
     }
 }

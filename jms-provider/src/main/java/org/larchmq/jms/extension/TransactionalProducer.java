@@ -10,7 +10,6 @@ import org.larchmq.jms.internal.half.HalfListeners;
 import org.larchmq.jms.internal.half.Knowledge;
 import org.larchmq.jms.internal.session.ExtensionAccess;
 import org.larchmq.jms.internal.session.HalfAccess;
-import org.larchmq.wire.HalfFrames;
 
 /**
  * Sends messages together with a local transaction, such as one of a database: they are delivered when that commits, also
@@ -33,7 +32,7 @@ public final class TransactionalProducer {
 
     private HalfAccess listen(ExtensionAccess access) throws JMSException {
         HalfAccess halves = access.halves();
-        halves.listeners().listen(group, checks); // a pool may have given us another connection
+        halves.listen(group, checks); // a pool may have given us another connection
         return halves;
     }
 
@@ -80,10 +79,11 @@ public final class TransactionalProducer {
                 preparation.add(
                         each.destination(), each.message(), each.deliveryMode(), each.priority(), each.timeToLive());
             }
-            HalfFrames.Half half = preparation.prepare(group);
+            HalfAccess.Prepared prepared = preparation.prepare(group);
             List<Message> sent = messages.stream().map(Outgoing::message).toList();
-            Instant now = Instant.ofEpochMilli(halves.brokerTimeMillis());
-            return new HalfMessage(halves.listeners(), group, half, new HalfMessage.Contents(sent, now, 0), listener)
+            Instant now = Instant.ofEpochMilli(prepared.timeMillis());
+            return new HalfMessage(
+                            prepared.shard(), group, prepared.half(), new HalfMessage.Contents(sent, now, 0), listener)
                     .trackOutbox();
         });
     }

@@ -91,6 +91,16 @@ public final class JmsErrors {
         return failed(ClientError.ILLEGAL_ARGUMENT, reason);
     }
 
+    /** Whether the exception stands for a refusal with this code. False for null. */
+    public static boolean is(ErrorCode code, JMSException failure) {
+        return failure != null && code.text().equals(failure.getErrorCode());
+    }
+
+    /** Returns a copy of an exception whose message begins with some context. */
+    public static JMSException prefixed(String context, JMSException original) {
+        return withCause(copyType(original, context + ": " + original.getMessage()), original);
+    }
+
     /** Returns what was caught, wrapped if it is no Exception. */
     public static Exception asException(Throwable caught) {
         return caught instanceof Exception e ? e : new Exception(ApplicationFailures.describe(caught), caught);
@@ -119,8 +129,7 @@ public final class JmsErrors {
 
     /** Says which of several messages an exception is about. @param index from 0 */
     public static JMSException atIndex(int index, JMSException original) {
-        String reason = "the message at index " + index + ": " + original.getMessage();
-        return withCause(copyType(original, reason), original);
+        return prefixed("the message at index " + index, original);
     }
 
     private static JMSException copyType(JMSException original, String reason) {

@@ -5,10 +5,8 @@ import jakarta.jms.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.ApplicationFailures;
@@ -24,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the broker's questions about half messages: a connection's listeners, one for each group. Several checks run at a
+ * Answers one shard's questions about half messages: a connection's listeners, one for each group. Several checks run at a
  * time, so that one that is blocked in the database does not delay the others. Safe from any thread.
  */
 public final class HalfListeners {
@@ -33,15 +31,13 @@ public final class HalfListeners {
     private final ApplicationFailures failures = new ApplicationFailures(LOG);
     private final Halves halves;
     private final ObjectTrust trust;
-    private final Map<String, Listener> listeners = new ConcurrentHashMap<>();
+    private final HalfGroups groups;
     private final Set<HalfFrames.Half> running = ConcurrentHashMap.newKeySet();
     /** Queued or being checked. The broker repeats its question, and a blocked check must not take a second thread. */
     private final Set<HalfFrames.Half> checking = ConcurrentHashMap.newKeySet();
 
-    private final Executor checks = CheckExecutor.create("larchmq-checks");
-    private final CommitVerifier verifier = new CommitVerifier();
-
-    public HalfListeners(Halves halves, ObjectTrust trust) {
+    public HalfListeners(Halves halves, HalfGroups groups, ObjectTrust trust) {
+        this.groups = groups;
         this.halves = halves;
         this.trust = trust;
     }
@@ -61,7 +57,7 @@ public final class HalfListeners {
     }
 
     public CommitVerifier verifier() {
-        return verifier;
+        return groups.verifier();
     }
 
     /** Logs what listeners throw. */
@@ -69,28 +65,9 @@ public final class HalfListeners {
         return failures;
     }
 
-    /** Answers for a group from now on, in place of an earlier listener. */
-    public void listen(String group, Listener listener) throws JMSException {
-        if (listeners.put(group, listener) != null) return;
-        try {
-            halves.listen(group, true);
-        } catch (JMSException | RuntimeException e) {
-            listeners.remove(group); // the next call asks again, and a reconnect does not ask for what was refused
-            throw e;
-        }
-    }
-
-    /** Answers for nobody any more: the connection gets another user. */
-    public void forgetAll() throws JMSException {
-        for (String group : List.copyOf(listeners.keySet())) {
-            listeners.remove(group);
-            halves.listen(group, false);
-        }
-    }
-
     /** Continues over another transport. */
     public void restore(Transport to) throws JMSException {
-        for (String group : listeners.keySet()) halves.listenAgain(to, group);
+        for (String group : groups.names()) halves.listen(to, group, true);
     }
 
     /** A local transaction runs, and the broker is told so when it asks. */
@@ -109,11 +86,11 @@ public final class HalfListeners {
         ByteReader in = new ByteReader(body);
         String group = in.getShortString();
         HalfFrames.Half half = HalfFrames.Half.decode(in);
-        Listener listener = listeners.get(group);
+        Listener listener = groups.listener(group);
         if (listener == null || !checking.add(half)) return;
         boolean isQueued = false;
         try {
-            checks.execute(() -> answer(group, half, listener, in));
+            groups.checks().execute(() -> answer(group, half, listener, in));
             isQueued = true;
         } catch (RejectedExecutionException e) {
             LOG.debug("Too many checks are queued; the broker will ask again", e);

@@ -6,14 +6,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.BrokerDestinations;
 import org.larchmq.jms.internal.link.Link;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.send.Together;
-import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -78,7 +77,7 @@ public final class Halves {
 
     private Frames.Reply ask(String group, Together messages) throws JMSException {
         return link.repeat(on -> {
-            Map<LarchDestination, Integer> handles = new HashMap<>();
+            Map<SendTarget, Integer> handles = new HashMap<>();
             for (Together.Part part : messages.parts()) {
                 handles.put(part.destination(), destinations.handle(part.destination()));
             }
@@ -108,17 +107,8 @@ public final class Halves {
     }
 
     /** Has the broker ask this connection, or not any more. */
-    void listen(String group, boolean begins) throws JMSException {
-        whileOpen(() -> link.callOrThrow(
+    public void listen(Transport on, String group, boolean begins) throws JMSException {
+        whileOpen(() -> on.callOrThrow(
                 options.requestTimeoutMillis(), (id, out) -> HalfFrames.encodeListen(id, group, begins, out)));
-    }
-
-    /** The same on a transport with which the connection is being restored. */
-    void listenAgain(Transport to, String group) throws JMSException {
-        to.callOrThrow(options.requestTimeoutMillis(), (id, out) -> encodeListen(id, group, out));
-    }
-
-    private static void encodeListen(int id, String group, ByteWriter out) {
-        HalfFrames.encodeListen(id, group, true, out);
     }
 }

@@ -59,6 +59,12 @@ public final class Binding {
         return route.isAttached;
     }
 
+    /** A session stays attached to a transport that is lost while the connection is being restored on it. */
+    public boolean isConnected() {
+        Route now = route;
+        return now.isAttached && now.transport.end() == null;
+    }
+
     public boolean isAttachedTo(Transport transport) {
         Route now = route;
         return now.isAttached && now.transport == transport;

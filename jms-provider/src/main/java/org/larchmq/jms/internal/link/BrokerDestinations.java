@@ -18,6 +18,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.RouteFrames;
 
 /**
  * What a connection knows of the broker's destinations: their handles, which are the broker's numbers for them, and the
@@ -36,7 +37,7 @@ public final class BrokerDestinations {
     private final Link link;
     private final int timeoutMillis;
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile Set<LarchDestination> refused = Set.of(); // when the connection was restored
+    private volatile Set<SendTarget> refused = Set.of(); // when the connection was restored
     private volatile boolean mayBeGone;
     private int renewals; // guarded by renewing
 
@@ -49,7 +50,7 @@ public final class BrokerDestinations {
     // Handles.
 
     /** Returns the handle of a destination, and asks the broker for it the first time. */
-    public int handle(LarchDestination destination) throws JMSException {
+    public int handle(SendTarget destination) throws JMSException {
         if (mayBeGone) forgetAll();
         Integer known = handles.get(destination);
         while (known == null) known = link.repeat(on -> askForHandle(on, destination));
@@ -69,8 +70,9 @@ public final class BrokerDestinations {
         handles.replaceBy(Map.of());
     }
 
-    private Integer askForHandle(Transport on, LarchDestination destination) throws JMSException {
-        int handle = (int) open(on, destination.kind(), destination.name()).value();
+    private Integer askForHandle(Transport on, SendTarget destination) throws JMSException {
+        int handle =
+                (int) on.callOrThrow(timeoutMillis, destination::encodeOpen).value();
         return remember(on, destination, handle) ? handle : null;
     }
 
@@ -79,7 +81,7 @@ public final class BrokerDestinations {
     }
 
     /** Returns false when the transport has been replaced meanwhile, perhaps by one to another broker. */
-    private boolean remember(Transport from, LarchDestination destination, int handle) {
+    private boolean remember(Transport from, SendTarget destination, int handle) {
         lock.lock();
         try {
             if (from.end() != null || from != link.transport()) return false;
@@ -107,7 +109,7 @@ public final class BrokerDestinations {
     }
 
     /** Whether the destination has another handle by now. */
-    public boolean isOutdated(LarchDestination destination, int handle) {
+    public boolean isOutdated(SendTarget destination, int handle) {
         Integer known = handles.get(destination);
         return known != null && known != handle;
     }
@@ -119,24 +121,20 @@ public final class BrokerDestinations {
      *
      * @throws jakarta.jms.InvalidDestinationException when the destination is gone
      */
-    public int renewed(LarchDestination destination, int earlier) throws JMSException {
+    public int renewed(SendTarget destination, int earlier) throws JMSException {
         Integer known = handles.get(destination);
         if (known != null && known == earlier) forget(destination);
         return handle(destination);
     }
 
     /** Asks for several handles at once. Destinations that are gone are missing from the result. */
-    public Map<LarchDestination, Integer> renewed(Transport on, Set<LarchDestination> destinations)
-            throws JMSException {
-        Map<LarchDestination, Transport.PendingRequest> requests = new LinkedHashMap<>();
-        for (LarchDestination destination : destinations) {
-            requests.put(
-                    destination,
-                    on.ask((id, out) ->
-                            new Frames.OpenDestination(id, destination.kind(), destination.name()).encode(out)));
+    public Map<SendTarget, Integer> renewed(Transport on, Set<SendTarget> destinations) throws JMSException {
+        Map<SendTarget, Transport.PendingRequest> requests = new LinkedHashMap<>();
+        for (SendTarget destination : destinations) {
+            requests.put(destination, on.ask(destination::encodeOpen));
         }
         on.outbound().flush();
-        Map<LarchDestination, Integer> known = new HashMap<>();
+        Map<SendTarget, Integer> known = new HashMap<>();
         for (var request : requests.entrySet()) {
             Frames.Reply reply = request.getValue().await(timeoutMillis);
             if (reply.code() != ErrorCode.OK) continue;
@@ -146,8 +144,14 @@ public final class BrokerDestinations {
         return known;
     }
 
+    /** Asks the broker whether a placed destination has {@code ordering: none}. */
+    public boolean isUnordered(SendTarget target) throws JMSException {
+        return RouteFrames.isUnordered(
+                link.callOrThrow(timeoutMillis, target::encodeOpen).value());
+    }
+
     /** Forgets the handle of a destination that is gone at the broker. */
-    public void forget(LarchDestination destination) {
+    public void forget(SendTarget destination) {
         handles.remove(destination);
     }
 
@@ -164,17 +168,14 @@ public final class BrokerDestinations {
         Frames.Reply reply = open(on, kind, "");
         LarchDestination made = LarchDestination.of(kind, reply.name());
         ownTemporaries.put(reply.name(), made);
-        if (remember(on, made, (int) reply.value())) return reply.name();
+        if (remember(on, SendTarget.unplaced(made), (int) reply.value())) return reply.name();
         ownTemporaries.remove(reply.name()); // it has ended with its transport
         return null;
     }
 
-    /** @throws jakarta.jms.InvalidDestinationException for a temporary destination that another connection has made */
-    public void checkMayConsume(LarchDestination destination) throws JMSException {
-        if (destination.kind().isTemporary() && !ownTemporaries.containsKey(destination.name())) {
-            throw JmsErrors.invalidDestination(
-                    destination + " was created by another connection, and only that connection may consume from it");
-        }
+    /** Whether this connection has made the temporary destination on this shard. */
+    public boolean owns(LarchDestination temporary) {
+        return ownTemporaries.containsKey(temporary.name());
     }
 
     /** The temporary destinations that this connection has made and not deleted. */
@@ -186,7 +187,8 @@ public final class BrokerDestinations {
     public void deleteTemporary(LarchDestination destination) throws JMSException {
         if (!ownTemporaries.containsKey(destination.name())) return;
         link.repeat(on -> {
-            int handle = handle(destination); // a restore makes the destination again, under another one
+            int handle = handle(
+                    SendTarget.unplaced(destination)); // a restore makes the destination again, under another one
             return on.callOrThrow(timeoutMillis, (id, out) -> {
                 int mark = FrameType.DELETE_DESTINATION.begin(out);
                 out.putInt(id).putInt(handle);
@@ -194,7 +196,7 @@ public final class BrokerDestinations {
             });
         });
         ownTemporaries.remove(destination.name());
-        handles.remove(destination);
+        handles.remove(SendTarget.unplaced(destination));
     }
 
     // Restoring the connection.
@@ -208,15 +210,16 @@ public final class BrokerDestinations {
     public void restore(Transport to) throws JMSException {
         lock.lock();
         try {
-            Map<LarchDestination, Integer> restored = new HashMap<>();
-            Set<LarchDestination> unknown = new HashSet<>();
-            List<LarchDestination> asked = known();
+            Map<SendTarget, Integer> restored = new HashMap<>();
+            Set<SendTarget> unknown = new HashSet<>();
+            List<SendTarget> asked = known();
             List<Transport.PendingRequest> requests = new ArrayList<>();
-            for (LarchDestination destination : asked) {
-                boolean own = ownTemporaries.containsKey(destination.name());
+            for (SendTarget target : asked) {
+                LarchDestination destination = target.destination();
+                boolean own = owns(destination);
                 requests.add(to.ask((id, out) -> {
                     if (own) new Frames.RestoreDestination(id, destination.kind(), destination.name()).encode(out);
-                    else new Frames.OpenDestination(id, destination.kind(), destination.name()).encode(out);
+                    else target.encodeOpen(id, out);
                 }));
             }
             to.outbound().flush();
@@ -224,7 +227,7 @@ public final class BrokerDestinations {
                 Frames.Reply reply = requests.get(i).await(timeoutMillis);
                 if (reply.code() == ErrorCode.STOPPING) throw JmsErrors.refused(reply.code(), reply.text());
                 if (reply.code() == ErrorCode.OK) restored.put(asked.get(i), (int) reply.value());
-                else unknown.add(asked.get(i));
+                else if (reply.code() != ErrorCode.STALE_ROUTE) unknown.add(asked.get(i));
             }
             handles.replaceBy(restored);
             refused = unknown;
@@ -234,9 +237,9 @@ public final class BrokerDestinations {
     }
 
     /** Includes the connection's temporary destinations, however long ago they were used. */
-    private List<LarchDestination> known() {
-        Set<LarchDestination> known = new LinkedHashSet<>(handles.destinations());
-        known.addAll(ownTemporaries.values());
+    private List<SendTarget> known() {
+        Set<SendTarget> known = new LinkedHashSet<>(handles.destinations());
+        for (LarchDestination temporary : ownTemporaries.values()) known.add(SendTarget.unplaced(temporary));
         return new ArrayList<>(known);
     }
 
@@ -246,13 +249,13 @@ public final class BrokerDestinations {
      *
      * @throws JMSException when the transport is lost
      */
-    public int restored(LarchDestination destination, Transport to) throws JMSException {
+    public int restored(SendTarget destination, Transport to) throws JMSException {
         Integer known = handles.get(destination);
         if (known != null) return known;
         if (refused.contains(destination)) return NOWHERE;
-        Frames.Reply reply = to.call(
-                timeoutMillis,
-                (id, out) -> new Frames.OpenDestination(id, destination.kind(), destination.name()).encode(out));
+        Frames.Reply reply = to.call(timeoutMillis, destination::encodeOpen);
+        // A new leader may still have to copy the version that its predecessor had.
+        if (reply.code() == ErrorCode.STALE_ROUTE) throw JmsErrors.refused(reply.code(), reply.text());
         if (reply.code() != ErrorCode.OK) return NOWHERE;
         handles.put(destination, (int) reply.value());
         return (int) reply.value();

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.larchmq.jms.destination.LarchDestination;
 
 /**
  * The broker's numbers for the destinations that were used lately. The map is bounded, because a responder sends to a
@@ -13,8 +12,8 @@ import org.larchmq.jms.destination.LarchDestination;
  */
 final class Handles {
     private final int generation;
-    private volatile Map<LarchDestination, Integer> young = new ConcurrentHashMap<>();
-    private volatile Map<LarchDestination, Integer> old = Map.of();
+    private volatile Map<SendTarget, Integer> young = new ConcurrentHashMap<>();
+    private volatile Map<SendTarget, Integer> old = Map.of();
 
     /** @param generation half of the greatest number of destinations that are kept */
     Handles(int generation) {
@@ -22,7 +21,7 @@ final class Handles {
     }
 
     /** Returns null for an unknown destination. */
-    Integer get(LarchDestination destination) {
+    Integer get(SendTarget destination) {
         Integer known = young.get(destination);
         if (known != null) return known;
         known = old.get(destination);
@@ -30,7 +29,7 @@ final class Handles {
         return known;
     }
 
-    synchronized void put(LarchDestination destination, int handle) {
+    synchronized void put(SendTarget destination, int handle) {
         if (young.size() >= generation && !young.containsKey(destination)) {
             old = young;
             young = new ConcurrentHashMap<>();
@@ -38,19 +37,19 @@ final class Handles {
         young.put(destination, handle);
     }
 
-    synchronized void remove(LarchDestination destination) {
-        Map<LarchDestination, Integer> rest = new ConcurrentHashMap<>(old);
+    synchronized void remove(SendTarget destination) {
+        Map<SendTarget, Integer> rest = new ConcurrentHashMap<>(old);
         if (rest.remove(destination) != null) old = rest;
         young.remove(destination);
     }
 
-    synchronized List<LarchDestination> destinations() {
-        List<LarchDestination> all = new ArrayList<>(young.keySet());
-        for (LarchDestination destination : old.keySet()) if (!young.containsKey(destination)) all.add(destination);
+    synchronized List<SendTarget> destinations() {
+        List<SendTarget> all = new ArrayList<>(young.keySet());
+        for (SendTarget destination : old.keySet()) if (!young.containsKey(destination)) all.add(destination);
         return all;
     }
 
-    synchronized void replaceBy(Map<LarchDestination, Integer> others) {
+    synchronized void replaceBy(Map<SendTarget, Integer> others) {
         old = Map.of();
         young = new ConcurrentHashMap<>(others);
     }

@@ -2,7 +2,10 @@ package org.larchmq.jms.internal.link;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.larchmq.jms.internal.options.LarchUri.Address;
 import org.larchmq.wire.BrokerAddress;
@@ -17,6 +20,9 @@ final class KnownBrokers {
     private List<Address> named = List.of();
     private Address leader; // as it has named itself; null for a broker that stands alone
     private Address next;
+    private List<Address> routed = List.of();
+    private List<Address> ofOtherShards = List.of();
+    private UUID routedStore; // null unless routes have named it
     private boolean storeIsCluster;
     private UUID store; // of the broker that has served last; null before the first one
 
@@ -38,9 +44,22 @@ final class KnownBrokers {
     }
 
     private List<Address> all() {
-        List<Address> all = new ArrayList<>(ofUri);
+        Set<Address> all = new LinkedHashSet<>(ofUri);
+        all.removeAll(ofOtherShards);
         all.addAll(named);
-        return all;
+        all.addAll(routed);
+        return new ArrayList<>(all);
+    }
+
+    /** Takes the shard's addresses and store from the routes. */
+    synchronized void routed(List<Address> own, List<Address> others, UUID storeId) {
+        routed = own;
+        ofOtherShards = others;
+        routedStore = storeId;
+    }
+
+    boolean isInUri(Address broker) {
+        return ofUri.contains(broker);
     }
 
     /** A broker has said which ones its cluster has. */
@@ -70,18 +89,19 @@ final class KnownBrokers {
      * cluster's store. After a standalone broker, an address of the URI may lead to any store.
      */
     synchronized boolean isStranger(Address asked, UUID storeId) {
+        if (routedStore != null) return !routedStore.equals(storeId);
         return (storeIsCluster || !ofUri.contains(asked)) && !storeId.equals(store);
     }
 
     /** The next one is tried before this broker. */
     synchronized void passOver(Address broker) {
         List<Address> all = all();
-        next = all.get((all.indexOf(broker) + 1) % all.size());
+        if (!all.isEmpty()) next = all.get((all.indexOf(broker) + 1) % all.size());
     }
 
     /** The broker that has served last has fallen silent: in a cluster another one knows who follows it. */
     synchronized void passOverLast() {
         passOver(next);
-        if (next.equals(leader)) passOver(next); // the same broker under another name
+        if (Objects.equals(next, leader)) passOver(next); // the same broker under another name
     }
 }

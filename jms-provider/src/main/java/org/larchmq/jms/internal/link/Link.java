@@ -24,8 +24,14 @@ import org.larchmq.wire.Frames;
  * | lost     | has ended | usable, by {@link #replace} (failover only); ended, by {@link #end}   |
  * | ended    | any       | none                                                                  |
  * </pre>
+ *
+ * <p>In a sharded cluster there is a link per shard, which has no transport before its first use. It is restored even without
+ * failover, so that one shard's failure does not end the work with the others; calls then wait for one attempt only.
  */
 public final class Link {
+    /** Bounds the wait for one attempt to connect, which tries every replica. */
+    private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final boolean failsOver;
     private final int waitMillis;
     private final Clock clock;
@@ -33,7 +39,11 @@ public final class Link {
     private final Condition changed = lock.newCondition();
     private volatile Transport transport;
     private volatile JMSException end;
-    private volatile String lastAttempt = "";
+    private volatile JMSException lastFailure; // of an attempt to connect
+    private volatile String shard; // null unless the cluster is sharded
+    private volatile JMSException suspension;
+    private volatile int failedAttempts;
+    private boolean isAttemptWanted;
 
     /** @param waitMillis how long a call waits for the connection to be restored; -1 for no limit */
     public Link(boolean failsOver, int waitMillis, Clock clock) {
@@ -59,32 +69,65 @@ public final class Link {
         void run() throws JMSException;
     }
 
-    /** Whether a lost connection is restored. */
+    /** Makes this the link to one of several shards. Ends a suspension. */
+    public void leadsTo(String shardName) {
+        shard = shardName;
+        suspension = null;
+    }
+
+    /** Whether a lost transport is replaced. */
+    public boolean reconnects() {
+        return failsOver || shard != null;
+    }
+
+    /** Stops reconnecting, because the shard was removed or the connection is closing. Calls that need the shard fail. */
+    public void suspend(JMSException why) {
+        lock.lock();
+        try {
+            suspension = why;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public boolean isSuspended() {
+        return suspension != null;
+    }
+
+    /** Whether the link is down and is to be connected. */
+    public boolean needsTransport() {
+        return isDown() && end() == null && suspension == null;
+    }
+
+    /** Whether calls wait for a lost connection to be restored, and unconfirmed messages are sent again. */
     public boolean failsOver() {
         return failsOver;
     }
 
-    /** The latest transport, which may have ended. */
+    /** The latest transport, which may have ended; null before the first one. */
     public Transport transport() {
         return transport;
     }
 
     /** Whether the broker cannot be reached now. The connection may be restored later. */
     public boolean isDown() {
-        return transport.end() != null;
+        Transport now = transport;
+        return now == null || now.end() != null;
     }
 
     /** Why the link has ended for good; null while it has not. */
     public JMSException end() {
-        return end != null || failsOver ? end : transport.end();
+        return end != null || reconnects() ? end : transport.end();
     }
 
     /** Whether this transport has ended and the connection is, or will be, restored. */
     public boolean isRestoredAfter(Transport lost) {
-        return failsOver && lost.end() != null && end == null;
+        return reconnects() && lost.end() != null && end == null;
     }
 
-    private boolean isLossOf(Transport on, JMSException failure) {
+    /** Whether the failure is the loss of this transport, and another one will follow. */
+    public boolean isLossOf(Transport on, JMSException failure) {
         JMSException lost = on.end();
         return isRestoredAfter(on) && (failure == lost || failure.getCause() == lost);
     }
@@ -94,6 +137,8 @@ public final class Link {
         lock.lock();
         try {
             transport = by;
+            lastFailure = null;
+            isAttemptWanted = false;
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -102,7 +147,43 @@ public final class Link {
 
     /** Remembers why the connection could not be restored yet, for those whom the time runs out. */
     void attemptFailed(JMSException why) {
-        lastAttempt = ". The last attempt failed with: " + why.getMessage();
+        lock.lock();
+        try {
+            lastFailure = why;
+            failedAttempts = failedAttempts + 1;
+            isAttemptWanted = false;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private String lastAttempt() {
+        JMSException last = lastFailure;
+        return last == null ? "" : ". The last attempt failed with: " + last.getMessage();
+    }
+
+    /** Waits until the link has had a transport or an attempt has failed. Returns whether it is usable. */
+    public boolean awaitFirstAttempt() throws JMSException {
+        if (transport == null) awaitAttemptAfter(0);
+        return !isDown();
+    }
+
+    private void awaitAttemptAfter(int attempts) throws JMSException {
+        lock.lock();
+        try {
+            long left = MAX_ATTEMPT_NANOS;
+            while (needsTransport() && failedAttempts == attempts && left > 0) {
+                if (!isAttemptWanted) changed.signalAll();
+                isAttemptWanted = true;
+                left = changed.awaitNanos(left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw JmsErrors.failed(ClientError.INTERRUPTED, "the thread was interrupted while it waited", e);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Ends the link for good and tells every waiting call why. Returns false when it had ended before. */
@@ -125,9 +206,20 @@ public final class Link {
      */
     public Transport usable() throws JMSException {
         Transport now = transport;
-        if (now.end() == null && end == null) return now;
+        if (now != null && now.end() == null && end == null) return now;
         if (failsOver) return awaitRestored();
-        throw JmsErrors.again(now.end());
+        if (shard == null) throw JmsErrors.again(now.end());
+        awaitAttemptAfter(failedAttempts);
+        if (end != null) throw JmsErrors.again(end);
+        if (!isDown()) return transport;
+        checkNotSuspended();
+        throw JmsErrors.failed(
+                ClientError.CONNECTION_LOST, "shard '" + shard + "' is unreachable" + lastAttempt(), lastFailure);
+    }
+
+    private void checkNotSuspended() throws JMSException {
+        JMSException why = suspension;
+        if (why != null) throw JmsErrors.again(why);
     }
 
     private Transport awaitRestored() throws JMSException {
@@ -136,13 +228,17 @@ public final class Link {
         try {
             while (true) {
                 if (end != null) throw JmsErrors.again(end);
-                if (transport.end() == null) return transport;
+                if (!isDown()) return transport;
+                checkNotSuspended();
                 if (left <= 0) {
                     throw JmsErrors.failed(
                             ClientError.TIMEOUT,
-                            "the connection was lost and has not been restored within " + waitMillis
-                                    + " ms (timeout); the client keeps trying" + lastAttempt,
-                            transport.end());
+                            (shard == null
+                                            ? "the connection was lost and has not been restored"
+                                            : "shard '" + shard + "' could not be reached")
+                                    + " within " + waitMillis + " ms (timeout); the client keeps trying"
+                                    + lastAttempt(),
+                            transport == null ? lastFailure : transport.end());
                 }
                 left = changed.awaitNanos(left);
             }
@@ -154,18 +250,18 @@ public final class Link {
         }
     }
 
-    /** Waits for a time, or until the link has ended. Returns false when it has ended. */
+    /** Waits between two attempts, unless a call wants one now. Returns false when the link has ended or is suspended. */
     boolean pause(long nanos) {
         lock.lock();
         try {
             long left = nanos;
-            while (end == null && left > 0) left = changed.awaitNanos(left);
+            while (end == null && suspension == null && !isAttemptWanted && left > 0) left = changed.awaitNanos(left);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             lock.unlock();
         }
-        return end == null;
+        return end == null && suspension == null;
     }
 
     // What other rooms do over a link.

@@ -4,6 +4,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,8 @@ import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.jms.spi.BackOff;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Units;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.ShardRoute;
 import org.larchmq.wire.ClusterView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,14 +64,22 @@ public final class Reconnector {
     }
 
     public Reconnector(LarchUri uri, Connector connector, Restorer restorer, Clock clock) {
+        this(uri, uri.brokers(), connector, restorer, clock);
+    }
+
+    /** @param ofUri empty for a shard whose addresses come from {@link #follow} alone */
+    public Reconnector(
+            LarchUri uri, List<LarchUri.Address> ofUri, Connector connector, Restorer restorer, Clock clock) {
         this.uri = uri;
         this.options = uri.options();
         this.connector = connector;
         this.restorer = restorer;
         this.clock = clock;
-        List<LarchUri.Address> ofUri = uri.brokers();
-        int first = options.randomize() ? ThreadLocalRandom.current().nextInt(ofUri.size()) : 0;
-        brokers = new KnownBrokers(ofUri, ofUri.get(first));
+
+        int first = options.randomize() && !ofUri.isEmpty()
+                ? ThreadLocalRandom.current().nextInt(ofUri.size())
+                : 0;
+        brokers = new KnownBrokers(ofUri, ofUri.isEmpty() ? null : ofUri.get(first));
         refused = new RefusedLogins(clock);
         foreign = new ForeignStores(clock);
     }
@@ -175,7 +186,11 @@ public final class Reconnector {
             }
         }
         refused.throwIfFinal(isElecting);
-        throw failure;
+        if (failure != null) throw failure;
+        throw JmsErrors.failed(
+                ClientError.CONNECT,
+                "the shard advertises no address for " + (options.tls() ? "tls" : "tcp")
+                        + ":// clients; configure the same listeners on all brokers");
     }
 
     /** Connects to a broker, or to the one that it names as the leader of its cluster. */
@@ -208,7 +223,7 @@ public final class Reconnector {
     private void leaveIfStranger(LarchUri.Address asked, Transport made) throws JMSException {
         if (!brokers.isStranger(asked, made.welcome().storeId())) return;
         made.close();
-        throw foreign.reject(made.peer(), uri.brokers().contains(asked));
+        throw foreign.reject(made.peer(), brokers.isInUri(asked));
     }
 
     /** Connects to the broker that the last leader has named; to any other if that one refuses the login. */
@@ -218,6 +233,15 @@ public final class Reconnector {
         } catch (JMSSecurityException e) {
             return any();
         }
+    }
+
+    /** Takes the addresses and the store of this link's shard from the routes. Any thread. */
+    public void follow(Routes routes, ShardRoute own) {
+        List<LarchUri.Address> others = new ArrayList<>();
+        for (ShardRoute shard : routes.shards()) {
+            if (!shard.name().equals(own.name())) others.addAll(ShardAddresses.of(shard, options));
+        }
+        brokers.routed(ShardAddresses.of(own, options), others, own.storeId());
     }
 
     /** The cluster has other brokers now. Any thread. */
@@ -237,7 +261,9 @@ public final class Reconnector {
     /** @param starter starts the thread; a test lets that fail */
     void start(Link link, Consumer<JMSException> giveUp, Consumer<Thread> starter) {
         if (!running.compareAndSet(false, true)) return;
-        String name = "larchmq-" + link.transport().peer() + "-reconnect";
+        String name = link.transport() == null
+                ? "larchmq-shard-connect"
+                : "larchmq-" + link.transport().peer() + "-reconnect";
         try {
             Thread made = Threads.daemon(() -> run(link, giveUp), name);
             starter.accept(made);
@@ -288,30 +314,32 @@ public final class Reconnector {
     private void run(Link link, Consumer<JMSException> giveUp) {
         do {
             try {
-                while (link.isDown() && link.end() == null) restore(link);
+                while (link.needsTransport()) restore(link);
             } catch (JMSException e) {
                 giveUp.accept(e);
             } catch (RuntimeException | Error e) { // top of the thread: calls would wait for it for good
                 giveUp.accept(unexpected(e));
             }
             running.set(false); // the connection may have been lost again just before this
-        } while (link.isDown() && link.end() == null && running.compareAndSet(false, true));
+        } while (link.needsTransport() && running.compareAndSet(false, true));
     }
 
     /** @throws JMSException when the attempts are used up, or the login is refused for good */
     private void restore(Link link) throws JMSException {
         BackOff pauses = pauses();
         Transport lost = link.transport();
-        JMSException failure = lost.end();
+        JMSException failure = lost == null ? null : lost.end();
         Redirected moved = failure instanceof Redirected to ? to : null;
         silent = null;
-        if (!lost.welcome().cluster().isAlone()) {
+        if (lost == null) {
+            silent = new SilentBrokers(null);
+        } else if (!lost.welcome().cluster().isAlone()) {
             silent = new SilentBrokers(ShortAttempt.isSilence(failure) ? brokers.leader() : null);
             brokers.passOverLast();
         }
         int maxAttempts = options.maxReconnectAttempts();
-        for (int attempt = 1; maxAttempts < 0 || attempt <= maxAttempts; attempt++) {
-            if (!link.pause(moved != null ? 0 : pauses.nextNanos())) return;
+        for (int attempt = lost == null ? 0 : 1; maxAttempts < 0 || attempt <= maxAttempts; attempt++) {
+            if (!link.pause(moved != null || attempt == 0 ? 0 : pauses.nextNanos())) return;
             try {
                 if (restored(link, moved)) return;
             } catch (JMSSecurityException e) {

@@ -18,6 +18,7 @@ import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Protocol;
@@ -76,7 +77,13 @@ final class Dial {
      *
      * @param socket ends the connection at once when it is closed
      */
-    record Connected(Socket socket, OutputStream out, FrameReader frames, Frames.Welcome welcome, BrokerTime time) {}
+    record Connected(
+            Socket socket,
+            OutputStream out,
+            FrameReader frames,
+            Frames.Welcome welcome,
+            BrokerTime time,
+            Routes routes) {}
 
     /** @throws JMSException when no broker answers, or as its refusal maps */
     Connected connect() throws JMSException {
@@ -128,10 +135,11 @@ final class Dial {
             Handshake handshake = new Handshake(out, frames, peer, salted, clock);
             Frames.Welcome welcome = handshake.run(hello, maySendPassword);
             frames.setMaxFrameBytes(Protocol.MAX_FRAME_BYTES);
+            Routes routes = handshake.readRoutes(welcome);
             connected = decided.compareAndSet(false, true);
             if (!connected) throw new SocketTimeoutException();
             BrokerTime time = new BrokerTime(clock, handshake.askedMillis(), welcome.timeMillis(), peer);
-            return new Connected(socket, out, frames, welcome, time);
+            return new Connected(socket, out, frames, welcome, time, routes);
         } catch (IOException | ProtocolException e) {
             boolean isLate = !connected && !decided.compareAndSet(false, true);
             if (!isLate && encryption != null && e instanceof IOException io) throw encryption.explained(io);

@@ -12,6 +12,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.wire.FrameType;
@@ -74,6 +75,14 @@ final class Handshake {
             throw JmsErrors.refused(ErrorCode.PROTOCOL, "maxMessageBytes " + welcome.maxMessageBytes());
         }
         return welcome;
+    }
+
+    /** Reads the routes that follow the WELCOME of a sharded cluster. */
+    Routes readRoutes(Frames.Welcome welcome) throws IOException {
+        if (welcome.shard().isEmpty()) return Routes.SINGLE;
+        if (in.next() != FrameType.ROUTES)
+            throw ProtocolException.malformed("ROUTES must follow a WELCOME that names a shard");
+        return Routes.decode(in.body());
     }
 
     private FrameType authenticate(Frames.Hello hello, boolean maySendPassword) throws IOException, JMSException {

@@ -9,6 +9,7 @@ import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.RedirectFrame;
@@ -54,6 +55,7 @@ final class Inbound {
             case RECALL -> events.recalled(frames.body().getInt());
             case CONSUMER_ENDED -> consumerEnded(frames.body());
             case PONG -> pong(frames.body());
+            case ROUTES -> events.routesChanged(Routes.decode(frames.body()));
             case CLUSTER -> clusterChanged(frames.body());
             case REDIRECT -> throw new Redirected(peer.address(), RedirectFrame.decode(frames.body()));
             case FATAL -> throw FatalFrame.read(frames.body());

@@ -25,6 +25,7 @@ final class RequestRules {
         return switch (type(out, at)) {
             case DRAIN -> bytes[at + DRAIN_FLAGS] != 0; // takes credit back; otherwise it only asks
             case OPEN_DESTINATION -> isZero(bytes, at + OPEN_NAME_LENGTH); // makes a temporary one
+            case OPEN_ROUTED, DEFINE_SUBSCRIPTION -> false; // idempotent
             case ADMIN, BROWSE, TRANSACTION_OUTCOME, XA_RECOVER -> false; // ask, and can be asked again
             case HALF_PREPARE, HALF_DECIDE -> false; // can be said again, and the broker asks
             default -> true;

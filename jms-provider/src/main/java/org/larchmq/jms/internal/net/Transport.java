@@ -15,6 +15,7 @@ import org.larchmq.jms.internal.options.TlsSource;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
 import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
@@ -29,6 +30,7 @@ public final class Transport {
     private final String peer;
     private final Frames.Welcome welcome;
     private final BrokerTime time;
+    private final Routes routes;
     private final Outbound outbound;
     private final SharedWrites writes;
     private final Requests requests;
@@ -52,6 +54,7 @@ public final class Transport {
         this.events = events;
         welcome = made.welcome();
         time = made.time();
+        routes = made.routes();
         requests = new Requests(clock);
         FrameReader frames = made.frames();
         String name = "larchmq-" + peer + "-" + socket.getLocalPort();
@@ -160,6 +163,16 @@ public final class Transport {
 
     public Frames.Welcome welcome() {
         return welcome;
+    }
+
+    /** The routes at the time of the handshake. */
+    public Routes routes() {
+        return routes;
+    }
+
+    /** The broker's shard; main for a standalone broker. */
+    public String shard() {
+        return welcome.shard().isEmpty() ? Routes.MAIN : welcome.shard();
     }
 
     /** Whether the negotiated protocol version is at least this one. Another broker may answer differently after a failover. */

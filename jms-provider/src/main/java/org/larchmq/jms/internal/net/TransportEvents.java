@@ -3,6 +3,7 @@ package org.larchmq.jms.internal.net;
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.ClusterView;
 
 /** What the thread that reads tells a connection. Implementations must neither block nor call the application. */
@@ -32,6 +33,9 @@ public interface TransportEvents {
 
     /** The brokers of the cluster, or their leader's epoch, are others than WELCOME has said. */
     default void clusterChanged(ClusterView cluster) {}
+
+    /** The shards or the placement rules have changed. */
+    default void routesChanged(Routes routes) {}
 
     /** Messages may be handed over that were waiting for {@link Lease}. */
     default void leaseRenewed() {}

@@ -59,6 +59,7 @@ public final class Acknowledger implements Flusher.Watch {
     }
 
     boolean mayHandOver(ConsumerInbox consumer) {
+        if (consumer.isRetired()) return !consumer.isTracked();
         if (binding.transport().end() != null) return false; // the message comes again, or never
         if (consumer.isTracked() && window.isFull()) return false;
         return binding.transport().lease().allowsHandOver();

@@ -47,6 +47,9 @@ public final class ConsumerInbox implements ReturnNotes {
     private final FailedKeys failed = new FailedKeys();
     private final IdleState idle = new IdleState();
     private boolean shared;
+    private boolean split;
+    private volatile ConsumerPartitions partitions;
+    private volatile boolean retired;
     private Delivered current;
     private Delivered lastTaken; // null unless more messages were buffered behind it
     private JMSException refusal;
@@ -112,6 +115,37 @@ public final class ConsumerInbox implements ReturnNotes {
 
     public void setShared(boolean isShared) {
         shared = isShared;
+    }
+
+    /** Whether the application's consumer reads other shards too, so that a receiver must not wait for this one alone. */
+    boolean isSplit() {
+        return split;
+    }
+
+    /** All inboxes of the application's consumer; null for lent messages, and until the broker has made this one. */
+    public ConsumerPartitions partitions() {
+        return partitions;
+    }
+
+    void belongsTo(ConsumerPartitions owner) {
+        partitions = owner;
+    }
+
+    /** Limits this inbox to its share of the prefetch. */
+    void split(int partitions) {
+        split = true;
+        credit.divide(partitions);
+    }
+
+    /** Whether the shard no longer has a partition of the destination. Any thread. */
+    public boolean isRetired() {
+        return retired;
+    }
+
+    void retire() {
+        retired = true;
+        credit.connectionLost();
+        if (tracked) dropBuffered();
     }
 
     IdleState idle() {

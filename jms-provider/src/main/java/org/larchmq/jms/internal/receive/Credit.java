@@ -15,8 +15,12 @@ import org.larchmq.wire.FrameType;
  * </pre>
  */
 final class Credit {
-    private final int prefetch;
-    private final int prefetchBytes;
+    private final int undividedPrefetch;
+    private final int undividedPrefetchBytes;
+    private int prefetch;
+    private int prefetchBytes;
+    private int excessMessages; // granted before the prefetch was reduced, and withheld from later grants
+    private int excessBytes;
     private int consumedMessages;
     private long consumedBytes;
     private boolean granted;
@@ -28,6 +32,23 @@ final class Credit {
     Credit(int prefetch, int prefetchBytes) {
         this.prefetch = prefetch;
         this.prefetchBytes = prefetchBytes;
+        undividedPrefetch = prefetch;
+        undividedPrefetchBytes = prefetchBytes;
+    }
+
+    /** Sets the prefetch to an equal share of the configured one. Outstanding credit adapts as messages are consumed. */
+    void divide(int shares) {
+        if (undividedPrefetch == 0) return;
+        int messages = Math.max(1, undividedPrefetch / shares);
+        int bytes = Math.max(1, undividedPrefetchBytes / shares);
+        if (granted) {
+            excessMessages += Math.max(0, prefetch - messages);
+            excessBytes += Math.max(0, prefetchBytes - bytes);
+            consumedMessages += Math.max(0, messages - prefetch);
+            consumedBytes += Math.max(0, bytes - prefetchBytes);
+        }
+        prefetch = messages;
+        prefetchBytes = bytes;
     }
 
     int prefetch() {
@@ -61,22 +82,31 @@ final class Credit {
     }
 
     int dueMessages() {
-        return recalled ? Math.max(1, prefetch) : consumedMessages;
+        return recalled ? Math.max(1, prefetch) : Math.max(0, consumedMessages - excessMessages);
     }
 
     int dueBytes() {
-        return recalled ? prefetchBytes : (int) Math.max(0, Math.min(consumedBytes, Integer.MAX_VALUE));
+        return recalled ? prefetchBytes : (int) Math.max(0, Math.min(consumedBytes - excessBytes, Integer.MAX_VALUE));
     }
 
     /** Remembers that the credit which was due has gone to the broker. */
     void returned() {
+        excessMessages = recalled ? 0 : Math.max(0, excessMessages - consumedMessages);
+        excessBytes = recalled ? 0 : (int) Math.max(0, excessBytes - Math.max(0, consumedBytes));
         recalled = false;
         consumedMessages = 0;
         consumedBytes = 0;
     }
 
-    void connectionLost() {
+    /** Forgets earlier grants, of which the broker has nothing left. */
+    void reset() {
         returned();
+        excessMessages = 0;
+        excessBytes = 0;
+    }
+
+    void connectionLost() {
+        reset();
         wanted |= demanded;
         demanded = false;
         granted = false;

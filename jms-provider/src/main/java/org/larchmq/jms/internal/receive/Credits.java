@@ -40,7 +40,7 @@ public final class Credits {
         lock.lock();
         try {
             on = binding.transport();
-            if (!gate.isRunning() || !binding.isAttached() || consumer.isClosed()) return;
+            if (!gate.isRunning() || !binding.isAttached() || consumer.isClosed() || consumer.isRetired()) return;
             idleListeners.checkSoon();
             Credit credit = consumer.credit();
             if (consumer.isOnDemand() && consumer.listener() == null) {
@@ -58,7 +58,7 @@ public final class Credits {
 
     /** Asks for one message, if messages are not sent ahead and none is here or asked for. */
     public void demand(ConsumerInbox consumer) throws JMSException {
-        if (!consumer.isOnDemand()) return;
+        if (!consumer.isOnDemand() || consumer.isRetired()) return;
         ByteWriter frame = new ByteWriter(32);
         Transport on;
         lock.lock();
@@ -128,8 +128,7 @@ public final class Credits {
 
     private static void grantUnbuffered(ConsumerInbox consumer, ByteWriter out) {
         Credit credit = consumer.credit();
-        credit.returned();
-        // the credit of what is buffered follows when it is consumed
+        credit.reset(); // the credit of what is buffered follows when it is consumed
         int messages = Math.max(0, Math.max(1, credit.prefetch()) - consumer.buffered());
         int bytes = (int) Math.max(0, credit.prefetchBytes() - consumer.bufferedBytes());
         Credit.encode(consumer.id(), messages, bytes, out);

@@ -1,5 +1,6 @@
 package org.larchmq.jms.internal.receive;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,14 @@ public final class Deliveries {
 
     void remove(BrowserInbox browser) {
         browsers.remove(browser.id());
+    }
+
+    /** The topics of the non-durable subscribers, which miss messages while they are disconnected. */
+    public List<LarchDestination> nonDurableTopics() {
+        return consumers.values().stream()
+                .filter(each -> each.creation().isNonDurableSubscriber())
+                .map(ConsumerInbox::destination)
+                .toList();
     }
 
     public boolean hasConsumerOf(LarchDestination destination) {

@@ -36,6 +36,19 @@ final class Gate {
         return closed || failure != null;
     }
 
+    /** Like {@link #isOver()}, but throws why the connection has ended. */
+    boolean isOverOrThrow() throws JMSException {
+        if (!closed && failure != null) throw JmsErrors.again(failure);
+        return closed;
+    }
+
+    /** Copies the state that all shards of a session share. */
+    void inherit(Gate session) {
+        running = session.running;
+        closed = session.closed;
+        failure = session.failure;
+    }
+
     boolean isRunning() {
         return running;
     }

@@ -31,10 +31,6 @@ public final class LentMessages {
         consumers = state.consumers();
     }
 
-    public MessageListener listener() {
-        return listener;
-    }
-
     /** Sets the listener for messages that wait and for those that come. */
     public void setListener(MessageListener changed) {
         lock.lock();
@@ -68,6 +64,7 @@ public final class LentMessages {
             if (!binding.isAttachedTo(cameOver)) return true;
             ConsumerInbox lent = byConsumer.computeIfAbsent(origin.id(), id -> origin.lentTo(inbox));
             consumers.add(lent);
+            lock.receiveFrom(binding);
             for (Delivered message : messages) lent.addLent(message);
             inbox.setListener(lent, listener);
             return true;

@@ -1,8 +1,9 @@
 package org.larchmq.jms.internal.receive;
 
 import jakarta.jms.JMSException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.larchmq.jms.internal.link.Binding;
+import java.util.function.Predicate;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.ReadTurn;
 import org.larchmq.jms.internal.net.Transport;
@@ -10,35 +11,22 @@ import org.larchmq.jms.internal.time.Clock;
 
 /**
  * Hands a session's messages to its dispatch thread, one at a time, for the consumers' listeners. That thread reads
- * from the broker itself while there is nothing to do and no other thread reads.
+ * from the broker itself while there is nothing to do and no other thread reads. With several shards it takes
+ * their messages in turn, and leaves the reading to their own threads.
  */
 public final class ListenerFeed {
-    private final Binding binding;
     private final InboxLock lock;
     private final Gate gate;
-    private final Consumers consumers;
-    private final ReadyConsumers ready;
-    private final Acknowledger acknowledger;
-    private final Consumption consumption;
-    private final Announcements announcements;
-    private final MessageCheck check;
-    private final IdleListeners idleListeners;
+    private final List<InboxState> inboxes;
     private final Clock clock;
+    private int nextInbox;
     private boolean dismissed;
 
-    public ListenerFeed(SessionInbox inbox, Expiry expiry) {
-        InboxState state = inbox.state();
-        binding = state.binding();
-        lock = state.lock();
-        gate = state.gate();
-        consumers = state.consumers();
-        ready = state.ready();
-        idleListeners = state.idleListeners();
-        acknowledger = state.acknowledger();
-        consumption = acknowledger.consumption();
-        announcements = new Announcements(binding);
-        check = new MessageCheck(binding, consumption, expiry);
-        clock = binding.link().clock();
+    public ListenerFeed(SessionInboxes session) {
+        lock = session.lock();
+        gate = session.gate();
+        inboxes = session.all();
+        clock = session.expiry().clock();
     }
 
     /**
@@ -53,48 +41,60 @@ public final class ListenerFeed {
     public ConsumerInbox next(ConsumerInbox finished, boolean waits) throws JMSException {
         ConsumerInbox done = finished;
         while (true) {
-            boolean flush = false;
-            boolean reads = false;
-            ReadTurn turn;
+            Acknowledger flush = null;
+            ReadTurn turn = null;
             ConsumerInbox next = null;
             Transport announced = null;
             lock.lock();
             try {
-                if (done != null) flush = finish(done);
+                if (done != null && finish(done)) flush = done.session().acknowledger();
                 done = null;
                 lock.readsNoMore();
-                while (next == null && !flush && !reads) {
+                while (flush == null && turn == null) {
                     if (gate.isOver() || waits && dismissed) return null;
-                    next = gate.isOpen() ? handOverFirst() : null;
-                    announced = announcements.takeUnflushed();
-                    idleListeners.setIdle(waits && next == null);
-                    if (next != null) break;
-                    if (acknowledger.hasPending()) flush = true;
-                    else if (!waits && ready.isEmpty()) return null;
-                    else if (waits && isConnected() && lock.tryToRead()) reads = true;
-                    else lock.await(Long.MAX_VALUE);
+                    for (int left = inboxes.size(); left > 0 && next == null && flush == null; left--) {
+                        InboxState inbox = nextInTurn();
+                        next = inbox.gate().isOpen() ? handOverFirst(inbox) : null;
+                        announced = inbox.announcements().takeUnflushed();
+                        if (next == null && inbox.acknowledger().hasPending()) flush = inbox.acknowledger();
+                    }
+                    setIdle(waits && next == null);
+                    if (next != null || flush != null) break;
+                    if (!waits && !any(inbox -> !inbox.ready().isEmpty())) return null;
+                    if (waits) turn = lock.tryToRead();
+                    if (turn == null) lock.await(Long.MAX_VALUE);
                 }
-                turn = binding.transport().readTurn();
             } finally {
                 lock.unlock();
             }
             if (announced != null) announced.outbound().flush();
-            if (flush) acknowledger.flush();
+            if (flush != null) flush.flush();
             if (next != null) return next;
-            if (reads) turn.readUntil(this::hasWork);
+            if (turn != null) turn.readUntil(this::hasWork);
         }
     }
 
-    /** A session stays attached to a transport that is lost while the connection is being restored on it. */
-    private boolean isConnected() {
-        return binding.isAttached() && binding.transport().end() == null;
+    private InboxState nextInTurn() {
+        if (nextInbox == inboxes.size()) nextInbox = 0;
+        return inboxes.get(nextInbox++);
+    }
+
+    private void setIdle(boolean isIdle) {
+        for (int i = 0; i < inboxes.size(); i++) inboxes.get(i).idleListeners().setIdle(isIdle);
+    }
+
+    private boolean any(Predicate<InboxState> test) {
+        for (int i = 0; i < inboxes.size(); i++) if (test.test(inboxes.get(i))) return true;
+        return false;
     }
 
     /** Ends the calling thread's hand-over without acknowledging it, so that a close does not wait for its listener. */
     public void leave() {
         lock.lock();
         try {
-            if (ready.isInListener()) ready.listenerReturned();
+            for (InboxState inbox : inboxes) {
+                if (inbox.ready().isInListener()) inbox.ready().listenerReturned();
+            }
             lock.wake();
         } finally {
             lock.unlock();
@@ -112,59 +112,58 @@ public final class ListenerFeed {
         }
     }
 
-    /** Messages of the session may be handed over that have waited; see {@link org.larchmq.jms.internal.net.Lease}. */
-    public void leaseRenewed() {
-        lock.lock();
-        try {
-            lock.wake();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Whether the dispatch thread, which is reading, has something else to do. */
     private boolean hasWork() {
         lock.lock();
         try {
-            if (gate.isOver() || dismissed || acknowledger.hasPending()) return true;
-            return gate.isOpen() && !ready.isEmpty() && acknowledger.mayHandOver(ready.peek());
+            return gate.isOver() || dismissed || !lock.receivesFromOneShard() || any(ListenerFeed::hasWork);
         } finally {
             lock.unlock();
         }
     }
 
+    private static boolean hasWork(InboxState inbox) {
+        if (inbox.acknowledger().hasPending()) return true;
+        ConsumerInbox first = inbox.ready().peek();
+        return inbox.gate().isOpen() && first != null && inbox.acknowledger().mayHandOver(first);
+    }
+
     /** Returns whether to flush. */
     private boolean finish(ConsumerInbox consumer) {
-        ready.listenerReturned();
-        boolean due = consumption.finished(consumer, ready.isEmpty());
+        InboxState inbox = consumer.session().state();
+        inbox.ready().listenerReturned();
+        boolean due = inbox.acknowledger()
+                .consumption()
+                .finished(consumer, inbox.ready().isEmpty());
         lock.wake();
         return due;
     }
 
-    private ConsumerInbox handOverFirst() {
-        ConsumerInbox next = firstAllowed();
+    private static ConsumerInbox handOverFirst(InboxState inbox) {
+        MessageCheck check = inbox.check();
+        ConsumerInbox next = firstAllowed(inbox);
         Delivered message = next == null ? null : next.next();
         while (next != null && check.givesBack(next, message)) {
-            next = firstAllowed();
+            next = firstAllowed(inbox);
             message = next == null ? null : next.next();
         }
         if (next == null) return null;
         JMSException unreadable = check.whyUnreadable(message);
         if (unreadable == null) {
             next.setCurrent(message);
-            announcements.announce(next, message);
-            consumption.handedToListener(next, message);
+            inbox.announcements().announce(next, message);
+            inbox.acknowledger().consumption().handedToListener(next, message);
         } else {
             next.setRefusal(unreadable);
             check.refuse(next, message);
         }
-        ready.runFirst();
+        inbox.ready().runFirst();
         return next;
     }
 
-    private ConsumerInbox firstAllowed() {
-        ConsumerInbox next = ready.first();
-        return next != null && acknowledger.mayHandOver(next) ? next : null;
+    private static ConsumerInbox firstAllowed(InboxState inbox) {
+        ConsumerInbox next = inbox.ready().first();
+        return next != null && inbox.acknowledger().mayHandOver(next) ? next : null;
     }
 
     /** Remembers with what a listener has failed, for when its message is given back. */
@@ -185,14 +184,20 @@ public final class ListenerFeed {
     public boolean recoverKey() {
         lock.lock();
         try {
-            ConsumerInbox running = ready.running();
-            if (running == null || !acknowledger.isAutomatic() || !isConnected()) return false;
-            if (consumers.haveDelivered() || !running.failCurrent()) return false;
-            consumption.failed(running);
-            return true;
+            return any(ListenerFeed::recoverKey);
         } finally {
             lock.unlock();
         }
+    }
+
+    private static boolean recoverKey(InboxState inbox) {
+        ConsumerInbox running = inbox.ready().running();
+        if (running == null
+                || !inbox.acknowledger().isAutomatic()
+                || !inbox.binding().isConnected()) return false;
+        if (inbox.consumers().haveDelivered() || !running.failCurrent()) return false;
+        inbox.acknowledger().consumption().failed(running);
+        return true;
     }
 
     /** Keeps the current message from being acknowledged, because its listener has failed. */
@@ -221,7 +226,7 @@ public final class ListenerFeed {
     public boolean isInListener() {
         lock.lock();
         try {
-            return ready.isInListener();
+            return any(inbox -> inbox.ready().isInListener());
         } finally {
             lock.unlock();
         }
@@ -238,7 +243,7 @@ public final class ListenerFeed {
         boolean interrupted = false;
         lock.lock();
         try {
-            while (ready.isBusyElsewhere(consumer)) {
+            while (any(inbox -> inbox.ready().isBusyElsewhere(consumer))) {
                 try {
                     if (!lock.await(deadline)) return false;
                 } catch (JMSException e) { // an interrupt, which must not keep the caller from closing

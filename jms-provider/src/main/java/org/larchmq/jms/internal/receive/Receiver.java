@@ -18,6 +18,7 @@ public final class Receiver {
     private static final long NOT_SET = Long.MIN_VALUE;
     private static final long NEVER = IdleState.NEVER;
 
+    private final InboxState state;
     private final Binding binding;
     private final InboxLock lock;
     private final Gate gate;
@@ -28,21 +29,21 @@ public final class Receiver {
     private final Redelivery redelivery;
     private final Clock clock;
 
-    public Receiver(SessionInbox inbox, Expiry expiry, Redelivery redelivery) {
+    public Receiver(SessionInbox inbox, Redelivery redelivery) {
         this.redelivery = redelivery;
-        InboxState state = inbox.state();
+        state = inbox.state();
         binding = state.binding();
         lock = state.lock();
         gate = state.gate();
         acknowledger = state.acknowledger();
         consumption = acknowledger.consumption();
-        announcements = new Announcements(binding);
-        check = new MessageCheck(binding, consumption, expiry);
+        announcements = state.announcements();
+        check = state.check();
         clock = binding.link().clock();
     }
 
     /**
-     * Waits for a message of the consumer.
+     * Waits for a message of the consumer, unless that has several partitions: then {@link ConsumerPartitions} waits.
      *
      * @param deadlineNanos of {@link Clock#nanoTime}; {@link Long#MAX_VALUE} for none
      * @param hold          whether the message may be put back; then {@link #release} must follow
@@ -73,7 +74,7 @@ public final class Receiver {
         lock.lock();
         try {
             loan = new Loan(new ArrayList<>(1), binding.transport());
-            while (loan.messages.size() < mostMessages && !gate.isOver(consumer) && mayHandOver(consumer)) {
+            while (loan.messages.size() < mostMessages && !gate.isOver(consumer) && state.mayHandOver(consumer)) {
                 Delivered message = consumer.next();
                 if (!check.givesBack(consumer, message)) loan.messages.add(message);
             }
@@ -84,10 +85,6 @@ public final class Receiver {
         }
         if (flush) acknowledger.flush();
         return loan;
-    }
-
-    private boolean mayHandOver(ConsumerInbox consumer) {
-        return gate.isOpen() && consumer.hasMessages() && acknowledger.mayHandOver(consumer);
     }
 
     /** @param looks whether the message stays where it is; one that nobody can have is passed over then */
@@ -110,7 +107,7 @@ public final class Receiver {
                         askAtNanos = NOT_SET; // the broker has forgotten the ASK
                         hasAsked = false;
                     }
-                    boolean isAllowed = mayHandOver(consumer); // asked once: a lease may come at any moment
+                    boolean isAllowed = state.mayHandOver(consumer); // asked once: a lease may come at any moment
                     if (isAllowed && looks) {
                         Delivered first = consumer.look();
                         if (!check.givesBack(consumer, first)) return first;
@@ -121,8 +118,10 @@ public final class Receiver {
                         else unreadable = check.whyUnreadable(message);
                         if (unreadable != null) check.refuse(consumer, message);
                         else if (message != Delivered.GIVEN_BACK) flush = handOver(consumer, message, hold);
-                    } else if (acknowledger.hasPending() || wantsCredit(consumer)) {
+                    } else if (acknowledger.hasPending() || state.wantsCredit(consumer)) {
                         flush = true;
+                    } else if (consumer.isSplit()) {
+                        return null;
                     } else if (askAtNanos == NEVER || !gate.isOpen() || !binding.isAttached()) {
                         if (!lock.await(deadlineNanos)) return null;
                     } else {
@@ -153,15 +152,6 @@ public final class Receiver {
     private boolean handOver(ConsumerInbox consumer, Delivered message, boolean hold) {
         announcements.announce(consumer, message);
         return consumption.received(consumer, message, hold);
-    }
-
-    /**
-     * Whether the broker has taken the credit back, so that it must be granted again. Notes that for the next flush.
-     */
-    private boolean wantsCredit(ConsumerInbox consumer) {
-        if (!consumer.credit().isRecalled() || consumer.hasMessages()) return false;
-        consumption.wantCredit(consumer);
-        return true;
     }
 
     /** Soon, so that no receiver starves; not at once, because most often the message is on its way. */
@@ -220,7 +210,11 @@ public final class Receiver {
     public boolean needsAsking(ConsumerInbox consumer) {
         lock.lock();
         try {
-            return !consumer.hasMessages() && gate.isOpen() && !gate.isOver() && !consumer.isClosed();
+            return !consumer.hasMessages()
+                    && gate.isOpen()
+                    && !gate.isOver()
+                    && !consumer.isClosed()
+                    && !consumer.isRetired();
         } finally {
             lock.unlock();
         }

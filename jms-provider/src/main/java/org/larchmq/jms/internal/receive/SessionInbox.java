@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages that wait in a session, and the session's consumers. The thread that reads puts batches in; {@link
+ * The messages of one shard that wait in a session, and its consumers there. The thread that reads puts batches in; {@link
  * Receiver} and {@link ListenerFeed} take messages out. Owns the state of this room: every method takes the inbox's
  * lock, which no caller can hold. Safe from any thread.
  */
@@ -30,19 +30,34 @@ public final class SessionInbox implements UnitOfWork {
     private final Acknowledger acknowledger;
     private final Consumption consumption;
     private final IdleListeners idleListeners;
+    private final InboxState state;
     private boolean unitLost;
 
-    public SessionInbox(Binding binding, AckMode mode) {
+    SessionInbox(Binding binding, InboxLock lock, AckMode mode, Expiry expiry) {
         this.binding = binding;
-        lock = new InboxLock(binding);
+        this.lock = lock;
         acknowledger = new Acknowledger(binding, lock, gate, consumers, mode);
         consumption = acknowledger.consumption();
         idleListeners = new IdleListeners(binding, lock, gate, consumers);
+        state = new InboxState(
+                binding,
+                lock,
+                gate,
+                consumers,
+                ready,
+                acknowledger,
+                idleListeners,
+                new Announcements(binding),
+                new MessageCheck(binding, consumption, expiry));
     }
 
     /** For the classes of this room that work on the same session. */
     InboxState state() {
-        return new InboxState(binding, lock, gate, consumers, ready, acknowledger, idleListeners);
+        return state;
+    }
+
+    public Transport transport() {
+        return binding.transport();
     }
 
     public Acknowledger acknowledger() {
@@ -56,8 +71,20 @@ public final class SessionInbox implements UnitOfWork {
         lock.lock();
         try {
             if (!binding.isAttachedTo(from)) return;
+            if (consumer.failure() != null || consumer.isRetired() && consumer.isTracked())
+                return; // its close requeues them
             consumer.add(batch);
             ready.offer(consumer);
+            lock.wake();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Messages of the session may be handed over that have waited; see {@link org.larchmq.jms.internal.net.Lease}. */
+    public void leaseRenewed() {
+        lock.lock();
+        try {
             lock.wake();
         } finally {
             lock.unlock();
@@ -114,6 +141,7 @@ public final class SessionInbox implements UnitOfWork {
         try {
             if (gate.isClosed() || !binding.isAttachedTo(madeOn)) return false;
             consumers.add(consumer);
+            lock.receiveFrom(binding);
             idleListeners.consumerAdded(consumer);
             return true;
         } finally {
@@ -181,7 +209,8 @@ public final class SessionInbox implements UnitOfWork {
     /** Returns the session's own consumers that can get messages, and so must be made again after a loss. */
     public List<ConsumerInbox> openConsumers() {
         List<ConsumerInbox> open = consumers();
-        open.removeIf(consumer -> consumer.isLent() || consumer.isClosed() || consumer.failure() != null);
+        open.removeIf(consumer ->
+                consumer.isLent() || consumer.isClosed() || consumer.isRetired() || consumer.failure() != null);
         return open;
     }
 
@@ -197,11 +226,13 @@ public final class SessionInbox implements UnitOfWork {
         }
     }
 
-    /** Whether the broker has ended the consumer. */
-    public boolean hasFailed(ConsumerInbox consumer) {
+    /** Stops asking for messages of a partition that no longer exists. Messages that are already settled stay buffered. */
+    public void retire(ConsumerInbox consumer) {
         lock.lock();
         try {
-            return consumer.failure() != null;
+            consumer.retire();
+            if (consumer.partitions() != null) consumer.partitions().dividePrefetch();
+            lock.wake();
         } finally {
             lock.unlock();
         }
@@ -336,40 +367,6 @@ public final class SessionInbox implements UnitOfWork {
             lock.wake(); // threads that wait count on the old transport
             binding.attach(to);
             acknowledger.restored();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Ends the hand-over, because the connection is lost for good. Receivers are told why. */
-    public void fail(JMSException why) {
-        lock.lock();
-        try {
-            gate.fail(why);
-            for (ConsumerInbox consumer : consumers) consumer.dropBuffered();
-            lock.wake();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Starts or stops the hand-over, with the connection. */
-    public void setRunning(boolean run) {
-        lock.lock();
-        try {
-            gate.setRunning(run);
-            lock.wake();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Ends the hand-over. Receivers that wait get null, and the dispatch thread ends. */
-    public void close() {
-        lock.lock();
-        try {
-            gate.close();
-            lock.wake();
         } finally {
             lock.unlock();
         }

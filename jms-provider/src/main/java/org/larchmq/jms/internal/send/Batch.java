@@ -3,14 +3,14 @@ package org.larchmq.jms.internal.send;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
-import org.larchmq.jms.destination.LarchDestination;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.message.ByteWriter;
 
 /** Messages that are sent together. All are encoded before the first one leaves, so that a faulty one stops them all. */
 public final class Batch implements TransactedSends {
     private final List<Encoded> messages = new ArrayList<>();
 
-    private record Encoded(LarchDestination destination, int handle, int epoch, ByteWriter bytes) {}
+    private record Encoded(SendTarget destination, int handle, int epoch, ByteWriter bytes) {}
 
     Batch() {}
 
@@ -25,7 +25,7 @@ public final class Batch implements TransactedSends {
     }
 
     @Override
-    public void add(LarchDestination destination, int handle, int epoch, ByteWriter message) {
+    public void add(SendTarget destination, int handle, int epoch, ByteWriter message) {
         ByteWriter copy = new ByteWriter(message.size());
         copy.putBytes(message.array(), 0, message.size());
         messages.add(new Encoded(destination, handle, epoch, copy));

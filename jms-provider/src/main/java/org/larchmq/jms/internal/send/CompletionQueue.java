@@ -6,7 +6,9 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,7 +42,7 @@ public final class CompletionQueue implements PendingSend.Sink {
     private final List<CallbackSend> inWork = new ArrayList<>();
     private int open;
     private int waitingForFewer;
-    private Runnable errand;
+    private final Set<Runnable> errands = new LinkedHashSet<>();
     private boolean idle;
     private boolean closed;
     private boolean resting;
@@ -102,6 +104,11 @@ public final class CompletionQueue implements PendingSend.Sink {
         /** @param forget runs when the send is given up, because a late answer is not needed */
         void whenGivenUp(Runnable forget) {
             whenGivenUp = forget;
+        }
+
+        /** Gives the application's message the id under which it was rerouted, unless ids are disabled. */
+        void rename(String messageId) throws JMSException {
+            if (message.getJMSMessageID() != null) message.setJMSMessageID(messageId);
         }
 
         private void call(ApplicationFailures failures) {
@@ -251,15 +258,15 @@ public final class CompletionQueue implements PendingSend.Sink {
     }
 
     /**
-     * Makes the thread that calls the listeners run something soon. Never blocks. Only the latest one is remembered.
+     * Makes the thread that calls the listeners run something soon. Never blocks. Equal tasks that wait run once.
      */
-    void doSoon(Runnable work) {
+    public void doSoon(Runnable work) {
         lock.lock();
         try {
             if (closed && open == 0) return;
             resting = false;
             if (thread == null) start();
-            errand = work;
+            errands.add(work);
             if (idle) this.work.signal();
         } finally {
             lock.unlock();
@@ -270,12 +277,13 @@ public final class CompletionQueue implements PendingSend.Sink {
         Runnable mine;
         lock.lock();
         try {
-            mine = errand;
-            errand = null;
+            if (errands.isEmpty()) return;
+            mine = errands.iterator().next();
+            errands.remove(mine);
         } finally {
             lock.unlock();
         }
-        if (mine == null) return;
+
         try {
             mine.run();
         } catch (RuntimeException e) { // the listeners must be called all the same
@@ -286,7 +294,7 @@ public final class CompletionQueue implements PendingSend.Sink {
     private boolean awaitWork() {
         lock.lock();
         try {
-            while (!isWorkThere() && errand == null) {
+            while (!isWorkThere() && errands.isEmpty()) {
                 if ((closed || resting) && open == 0) {
                     thread = null;
                     return false;

@@ -8,13 +8,13 @@ import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.BrokerDestinations;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.ProducerIdentity;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.SendOptions;
 import org.larchmq.jms.internal.net.PendingSend;
@@ -54,6 +54,7 @@ public final class MessageSender {
             ProducerIdentity producer,
             TransactedSends transaction,
             CompletionQueue completions,
+            SendTracking session,
             ClientOptions options) {
         this.binding = binding;
         this.destinations = destinations;
@@ -65,17 +66,17 @@ public final class MessageSender {
         outcome = new SendOutcome(destinations, options.sendTimeoutMillis());
         boolean isTracked = link.failsOver() && transaction == TransactedSends.NONE;
         encoder = new SendEncoder(binding, producer, options, isTracked);
-        tracked = new TrackedSends(binding, destinations, encoder, lock, outcome, completions);
+        tracked = new TrackedSends(binding, destinations, encoder, lock, outcome, completions, session);
     }
 
     /** Returns when the broker has confirmed the message, or, in a transaction, when the message is part of it. */
-    public void send(LarchDestination destination, Message message, SendOptions how) throws JMSException {
+    public void send(SendTarget destination, Message message, SendOptions how) throws JMSException {
         if (transaction.takesSends()) {
             addTo(transaction, destination, message, how);
             return;
         }
         boolean waits = how.deliveryMode() == DeliveryMode.PERSISTENT || !nonPersistentAsync;
-        if (link.failsOver() || !waits && destination.kind().isTemporary()) {
+        if (link.reconnects() || !waits && destination.kind().isTemporary()) {
             Sent sent = tracked.send(destination, message, how, waits, null);
             if (waits) tracked.awaitConfirmation(sent);
             return;
@@ -89,8 +90,7 @@ public final class MessageSender {
         }
     }
 
-    private void sendAndWait(LarchDestination destination, int handle, Message message, SendOptions how)
-            throws JMSException {
+    private void sendAndWait(SendTarget destination, int handle, Message message, SendOptions how) throws JMSException {
         try {
             sendOnce(destination, handle, message, how);
         } catch (InvalidDestinationException e) {
@@ -98,8 +98,7 @@ public final class MessageSender {
         }
     }
 
-    private void sendOnce(LarchDestination destination, int handle, Message message, SendOptions how)
-            throws JMSException {
+    private void sendOnce(SendTarget destination, int handle, Message message, SendOptions how) throws JMSException {
         PendingSend send = new PendingSend(null);
         append(destination, handle, message, how, send);
         Transport on = binding.transport();
@@ -108,8 +107,7 @@ public final class MessageSender {
     }
 
     /** Returns the destination's new handle. @throws JMSException why the message was refused, when there is none */
-    private int renewed(LarchDestination destination, int earlier, InvalidDestinationException refused)
-            throws JMSException {
+    private int renewed(SendTarget destination, int earlier, InvalidDestinationException refused) throws JMSException {
         tracked.repeatRefused(); // asynchronous sends that came before this one
         try {
             return destinations.renewed(destination, earlier);
@@ -119,7 +117,7 @@ public final class MessageSender {
     }
 
     /** Returns when the message is under way. The listener is told what has become of it. */
-    public void sendAsync(LarchDestination destination, Message message, SendOptions how, CompletionListener listener)
+    public void sendAsync(SendTarget destination, Message message, SendOptions how, CompletionListener listener)
             throws JMSException {
         CallbackSend send = new CallbackSend(completions, listener, message);
         completions.opened(send);
@@ -128,7 +126,7 @@ public final class MessageSender {
             if (transaction.takesSends()) {
                 addTo(transaction, destination, message, how);
                 completions.completed(List.of(send));
-            } else if (link.failsOver() || destination.kind().isTemporary()) {
+            } else if (link.reconnects() || destination.kind().isTemporary()) {
                 tracked.send(destination, message, how, false, send);
             } else {
                 append(destination, tracked.handle(destination), message, how, send);
@@ -141,7 +139,7 @@ public final class MessageSender {
         }
     }
 
-    private void append(LarchDestination destination, int handle, Message message, SendOptions how, PendingSend send)
+    private void append(SendTarget destination, int handle, Message message, SendOptions how, PendingSend send)
             throws JMSException {
         LarchMessage own = encoder.own(message);
         lock.lock();
@@ -171,7 +169,7 @@ public final class MessageSender {
         lock.lock();
         try {
             for (int i = 0; i < own.size(); i++) {
-                LarchDestination to = messages.get(i).destination();
+                SendTarget to = messages.get(i).target();
                 byte[] encoded = encoder.encodeForTransaction(
                                 own.get(i), to, messages.get(i).how())
                         .toByteArray();
@@ -209,7 +207,7 @@ public final class MessageSender {
         for (int i = 0; i < messages.size(); i++) {
             BatchMessage next = messages.get(i);
             try {
-                addTo(batch, next.destination(), next.message(), next.how());
+                addTo(batch, next.target(), next.message(), next.how());
             } catch (JMSException e) {
                 throw JmsErrors.atIndex(i, e);
             }
@@ -217,7 +215,7 @@ public final class MessageSender {
         return batch;
     }
 
-    private void addTo(TransactedSends to, LarchDestination destination, Message message, SendOptions how)
+    private void addTo(TransactedSends to, SendTarget destination, Message message, SendOptions how)
             throws JMSException {
         LarchMessage own = encoder.own(message);
         int epoch = binding.epochOfHandles(); // read before the handle, which is then at least as new
@@ -239,6 +237,15 @@ public final class MessageSender {
             if (send.failure() instanceof InvalidDestinationException) destinations.mayBeGone();
             if (send.failure() != null) LOG.warn("LMQ620 A NON_PERSISTENT message was not stored", send.failure());
         }
+    }
+
+    /** Adds the asynchronous sends that a placement change may affect. */
+    public void collectOutstanding(List<OutstandingSend> into) {
+        tracked.collectOutstanding(into);
+    }
+
+    void adopt(Sent stale, SendTarget target) throws JMSException {
+        tracked.adopt(stale, target);
     }
 
     // Beginning and end of a unit of work, of a transport, and of the session.
@@ -264,7 +271,7 @@ public final class MessageSender {
      */
     public void restore() throws JMSException {
         // a transaction has nothing to send again, and may hold the lock while it waits for the connection
-        if (transaction != TransactedSends.NONE) return;
+        if (transaction != TransactedSends.NONE || !link.failsOver()) return;
         tracked.restore();
     }
 

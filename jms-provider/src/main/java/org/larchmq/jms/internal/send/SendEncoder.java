@@ -3,13 +3,13 @@ package org.larchmq.jms.internal.send;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.nio.ByteBuffer;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.compression.BodyCompressor;
 import org.larchmq.jms.internal.compression.CompressionChoice;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.ProducerIdentity;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.message.ForeignMessages;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.MessageEncoder;
@@ -63,22 +63,22 @@ final class SendEncoder {
     }
 
     /** Returns the encoded message in a buffer that is valid until {@link #release}. */
-    ByteWriter encode(LarchMessage message, LarchDestination destination, SendOptions how) throws JMSException {
+    ByteWriter encode(LarchMessage message, SendTarget destination, SendOptions how) throws JMSException {
         return encode(message, destination, how, isTracked);
     }
 
     /** Encodes a message that is stored with its transaction and never sent again alone; see {@link #encode}. */
-    ByteWriter encodeForTransaction(LarchMessage message, LarchDestination destination, SendOptions how)
-            throws JMSException {
+    ByteWriter encodeForTransaction(LarchMessage message, SendTarget destination, SendOptions how) throws JMSException {
         return encode(message, destination, how, false);
     }
 
-    private ByteWriter encode(LarchMessage message, LarchDestination destination, SendOptions how, boolean mayBeResent)
+    private ByteWriter encode(LarchMessage message, SendTarget destination, SendOptions how, boolean mayBeResent)
             throws JMSException {
         Transport on = binding.transport();
         long now = on.time().currentTimeMillis();
         SendOptions options = how.notBefore(message.deliverAtMillis(), now);
-        SendHeaders headers = new SendHeaders(destination, producer.id(), ++sequence, options, now, mayBeResent);
+        SendHeaders headers =
+                new SendHeaders(destination.destination(), producer.id(), ++sequence, options, now, mayBeResent);
         MessageEncoder.encode(message, headers, scratch);
         checkSize(on.welcome().maxMessageBytes());
         if (compression.isOn() && compression.isTaken(on.welcome().compressions())) {
@@ -88,6 +88,14 @@ final class SendEncoder {
         if (scratch.size() > Protocol.LARGE_MESSAGE_BYTES) checkHead();
         message.stamp(headers);
         return scratch;
+    }
+
+    /** Returns a copy of another shard's encoded message with this producer's next identity. */
+    byte[] adopt(byte[] message) {
+        return ByteBuffer.wrap(message.clone())
+                .putLong(MessageLayout.PRODUCER_ID, producer.id())
+                .putLong(MessageLayout.SEQUENCE, ++sequence)
+                .array();
     }
 
     /** The number of the message that was encoded last. */

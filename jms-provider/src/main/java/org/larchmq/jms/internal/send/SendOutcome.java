@@ -2,10 +2,10 @@ package org.larchmq.jms.internal.send;
 
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.BrokerDestinations;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.PendingSend;
 import org.larchmq.jms.internal.net.Transport;
 
@@ -13,7 +13,7 @@ import org.larchmq.jms.internal.net.Transport;
 record SendOutcome(BrokerDestinations destinations, int timeoutMillis) {
 
     /** Returns when the broker has confirmed the message. */
-    void await(LarchDestination destination, PendingSend send, Transport on) throws JMSException {
+    void await(SendTarget destination, PendingSend send, Transport on) throws JMSException {
         awaitAnswer(destination, send, on);
         JMSException failure = send.failure();
         if (failure == null) return;
@@ -22,7 +22,7 @@ record SendOutcome(BrokerDestinations destinations, int timeoutMillis) {
     }
 
     /** Returns when the broker has answered, or when its connection is lost. */
-    void awaitAnswer(LarchDestination destination, PendingSend send, Transport on) throws JMSException {
+    void awaitAnswer(SendTarget destination, PendingSend send, Transport on) throws JMSException {
         if (on.await(send, timeoutMillis)) return;
         throw JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
@@ -30,20 +30,20 @@ record SendOutcome(BrokerDestinations destinations, int timeoutMillis) {
                         + " ms (sendTimeout); it may or may not be stored");
     }
 
-    static JMSException unknown(LarchDestination destination, JMSException why) {
+    static JMSException unknown(SendTarget destination, JMSException why) {
         return JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
                 "a message to " + destination + " may or may not be stored: " + why.getMessage(),
                 why);
     }
 
-    JMSException refused(LarchDestination destination, JMSException failure) {
+    JMSException refused(SendTarget destination, JMSException failure) {
         if (failure instanceof InvalidDestinationException) destinations.forget(destination);
         return JmsErrors.again(failure);
     }
 
     /** For a send that is not repeated at another store, because that could make it two messages. */
-    static JMSException atAnotherStore(LarchDestination destination, Transport to) {
+    static JMSException atAnotherStore(SendTarget destination, Transport to) {
         return JmsErrors.failed(
                 ClientError.OUTCOME_UNKNOWN,
                 "a message to " + destination

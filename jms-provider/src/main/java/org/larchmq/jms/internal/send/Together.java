@@ -1,8 +1,8 @@
 package org.larchmq.jms.internal.send;
 
 import java.util.List;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.link.ProducerIdentity;
+import org.larchmq.jms.internal.link.SendTarget;
 
 /**
  * Encoded messages of one producer whose numbers follow each other, for a request that carries them.
@@ -15,5 +15,5 @@ public record Together(ProducerIdentity producer, long firstSequence, List<Part>
     }
 
     /** One message, and where it goes. */
-    public record Part(LarchDestination destination, byte[] message) {}
+    public record Part(SendTarget destination, byte[] message) {}
 }

@@ -3,14 +3,15 @@ package org.larchmq.jms.internal.send;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.BrokerDestinations;
 import org.larchmq.jms.internal.link.Link;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.SendOptions;
 import org.larchmq.jms.internal.net.SendKind;
@@ -31,6 +32,7 @@ final class TrackedSends {
     private final ReentrantLock lock;
     private final SendOutcome outcome;
     private final Clock clock;
+    private final SendTracking session;
     private final Unanswered unanswered;
     private final ReentrantLock repeating = new ReentrantLock();
     private int epoch; // of the transport on which everything has been sent again; guarded by the lock
@@ -43,7 +45,9 @@ final class TrackedSends {
             SendEncoder encoder,
             ReentrantLock lock,
             SendOutcome outcome,
-            CompletionQueue completions) {
+            CompletionQueue completions,
+            SendTracking session) {
+        this.session = session;
         this.binding = binding;
         this.destinations = destinations;
         this.encoder = encoder;
@@ -51,7 +55,7 @@ final class TrackedSends {
         this.outcome = outcome;
         link = binding.link();
         clock = link.clock();
-        unanswered = new Unanswered(completions, this::repeatRefused, clock);
+        unanswered = new Unanswered(completions, this::repeatRefused, session, link);
     }
 
     /**
@@ -60,7 +64,7 @@ final class TrackedSends {
      * @param awaited whether the caller will wait with {@link #awaitConfirmation}
      * @param told    is completed with the answer; null for none
      */
-    Sent send(LarchDestination destination, Message message, SendOptions how, boolean awaited, CallbackSend told)
+    Sent send(SendTarget destination, Message message, SendOptions how, boolean awaited, CallbackSend told)
             throws JMSException {
         LarchMessage own = encoder.own(message);
         Sent sent = null;
@@ -70,8 +74,10 @@ final class TrackedSends {
             int handle = handle(destination);
             lock.lock();
             try {
-                if (epoch == route.epoch()) { // otherwise the handle may be another by now
-                    if (sent == null) sent = new Sent(destination, encoded(own, destination, how), awaited, told);
+                if (isCurrent(route)) { // otherwise the handle may be another by now
+                    if (sent == null)
+                        sent = new Sent(
+                                destination, encoded(own, destination, how), awaited, told, session.nextOrder());
                     if (told != null) forgetWhenGivenUp(told, sent);
                     underWay = sendFirst(sent, handle, route);
                 }
@@ -86,11 +92,40 @@ final class TrackedSends {
         return sent;
     }
 
+    /** Sends a message that was refused with STALE_ROUTE. If this throws, it has not left. */
+    void adopt(Sent stale, SendTarget target) throws JMSException {
+        while (true) {
+            Binding.Route route = binding.usable();
+            int handle = handle(target);
+            lock.lock();
+            try {
+                if (!isCurrent(route)) continue;
+                Sent sent = stale.rerouted(target, encoder.adopt(stale.bytes()));
+                if (!sendFirst(sent, handle, route)) continue;
+                if (sent.told() != null) forgetWhenGivenUp(sent.told(), sent);
+                sent.sentAgain();
+            } finally {
+                lock.unlock();
+            }
+            route.transport().outbound().flushSoon();
+            return;
+        }
+    }
+
+    void collectOutstanding(List<OutstandingSend> into) {
+        unanswered.collectOutstanding(into);
+    }
+
+    /** Whether new messages may use the route, because nothing has to be resent before them. */
+    private boolean isCurrent(Binding.Route route) {
+        return !link.failsOver() || epoch == route.epoch();
+    }
+
     private void forgetWhenGivenUp(CallbackSend told, Sent sent) {
         told.whenGivenUp(() -> unanswered.remove(sent));
     }
 
-    private byte[] encoded(LarchMessage message, LarchDestination destination, SendOptions how) throws JMSException {
+    private byte[] encoded(LarchMessage message, SendTarget destination, SendOptions how) throws JMSException {
         try {
             return encoder.encode(message, destination, how).toByteArray();
         } finally {
@@ -120,13 +155,14 @@ final class TrackedSends {
 
     /** Returns when the broker has confirmed the message, on whichever transport. */
     void awaitConfirmation(Sent sent) throws JMSException {
-        LarchDestination destination = sent.destination();
+        SendTarget destination = sent.destination();
         try {
             while (true) {
                 Attempt attempt = unanswered.last(sent);
                 outcome.awaitAnswer(destination, attempt.send(), attempt.on());
                 JMSException failure = attempt.send().failure();
                 if (failure == null) return;
+                if (attempt.isLost() && !link.failsOver()) throw SendOutcome.unknown(destination, failure);
                 if (attempt.isLost()) awaitRestored(destination);
                 else if (unanswered.mayRepeat(sent)) repeatAwaited(sent, failure);
                 else throw outcome.refused(destination, failure);
@@ -136,7 +172,7 @@ final class TrackedSends {
         }
     }
 
-    private void awaitRestored(LarchDestination destination) throws JMSException {
+    private void awaitRestored(SendTarget destination) throws JMSException {
         try {
             binding.usable(); // a session that was closed meanwhile sends nothing again
         } catch (JMSException e) {
@@ -159,7 +195,7 @@ final class TrackedSends {
      * Returns the handle of a destination. When handles have changed, first waits until the broker has refused what was
      * sent under the old ones, and sends that again, so that messages keep their order.
      */
-    int handle(LarchDestination destination) throws JMSException {
+    int handle(SendTarget destination) throws JMSException {
         int handle = destinations.handle(destination);
         int renewals = destinations.renewals();
         if (renewals == renewalsSeen && !unanswered.hasRefused()) return handle;
@@ -223,7 +259,7 @@ final class TrackedSends {
             lock.lock();
             try {
                 if (unanswered.last(sent) != refused) return; // restore() has sent it again meanwhile
-                if (epoch == route.epoch()) {
+                if (isCurrent(route)) {
                     repeatOn(route, sent, handle);
                     done = true;
                 }
@@ -240,6 +276,8 @@ final class TrackedSends {
         unanswered.repeats(sent, attempt, handle);
         SendKind kind = sent.wasResent() ? SendKind.resent(sent.since()) : SendKind.FIRST;
         boolean underWay = link.unlessLost(route.transport(), () -> append(attempt, kind, handle, sent, route));
+        if (!underWay && !link.failsOver())
+            throw JmsErrors.again(route.transport().end());
         if (!underWay) unanswered.lostBeforeSent(attempt);
     }
 

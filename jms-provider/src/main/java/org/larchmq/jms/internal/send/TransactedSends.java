@@ -1,7 +1,7 @@
 package org.larchmq.jms.internal.send;
 
 import jakarta.jms.JMSException;
-import org.larchmq.jms.destination.LarchDestination;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.message.ByteWriter;
 
 /** A session's transaction, as its sender sees it: takes the messages that are part of it. */
@@ -19,7 +19,7 @@ public interface TransactedSends {
         }
 
         @Override
-        public void add(LarchDestination destination, int handle, int epoch, ByteWriter message) {
+        public void add(SendTarget destination, int handle, int epoch, ByteWriter message) {
             throw new AssertionError("a session without transactions takes no sends");
         }
 
@@ -45,7 +45,7 @@ public interface TransactedSends {
      * @param handle the broker's number for the destination
      * @param epoch  in which the handle is valid; see {@link org.larchmq.jms.internal.link.Binding}
      */
-    void add(LarchDestination destination, int handle, int epoch, ByteWriter message) throws JMSException;
+    void add(SendTarget destination, int handle, int epoch, ByteWriter message) throws JMSException;
 
     /** Allows only a rollback from now on, because half of what belongs together is in the transaction. */
     void refuseCommit();

@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.send;
 
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,11 +11,15 @@ import java.util.UUID;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
-import org.larchmq.jms.destination.LarchDestination;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.link.Link;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.PendingSend;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.send.CompletionQueue.CallbackSend;
 import org.larchmq.jms.internal.time.Clock;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +34,8 @@ final class Unanswered implements PendingSend.Sink {
     private final Set<Sent> refused = new LinkedHashSet<>();
     private final CompletionQueue completions;
     private final Runnable repeat;
+    private final SendTracking session;
+    private final boolean resends;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -36,18 +43,23 @@ final class Unanswered implements PendingSend.Sink {
     private boolean over;
 
     /** @param repeat sends again what was refused under an outdated handle; never called by the thread that reads */
-    Unanswered(CompletionQueue completions, Runnable repeat, Clock clock) {
+    Unanswered(CompletionQueue completions, Runnable repeat, SendTracking session, Link link) {
+        this.session = session;
         this.completions = completions;
         this.repeat = repeat;
-        this.clock = clock;
+        clock = link.clock();
+        resends = link.failsOver();
     }
 
     /** A message, and the latest attempt to send it. */
     static final class Sent {
-        private final LarchDestination destination;
+        private final SendTarget destination;
         private final byte[] bytes;
         private final CallbackSend told;
         private final boolean awaited;
+        private final long order;
+        private boolean stale;
+        private long staleSinceNanos;
         private long since;
         private UUID store;
         private Attempt last;
@@ -59,19 +71,41 @@ final class Unanswered implements PendingSend.Sink {
          * @param awaited whether a thread waits for the answer
          * @param told    is completed with the answer otherwise; null for none
          */
-        Sent(LarchDestination destination, byte[] bytes, boolean awaited, CallbackSend told) {
+        Sent(SendTarget destination, byte[] bytes, boolean awaited, CallbackSend told, long order) {
+            this.order = order;
             this.destination = destination;
             this.bytes = bytes;
             this.awaited = awaited;
             this.told = told;
         }
 
-        LarchDestination destination() {
+        SendTarget destination() {
             return destination;
         }
 
         byte[] bytes() {
             return bytes;
+        }
+
+        long order() {
+            return order;
+        }
+
+        long staleSinceNanos() {
+            return staleSinceNanos;
+        }
+
+        /** Returns this send with another target and identity. */
+        Sent rerouted(SendTarget target, byte[] renamed) throws JMSException {
+            ByteBuffer message = ByteBuffer.wrap(renamed);
+            if (told != null)
+                told.rename(MessageLayout.messageId(
+                        MessageLayout.producerId(message, 0), MessageLayout.sequence(message, 0)));
+            return new Sent(target, renamed, false, told, order);
+        }
+
+        CallbackSend told() {
+            return told;
         }
 
         void sentAgain() {
@@ -221,15 +255,14 @@ final class Unanswered implements PendingSend.Sink {
      *
      * @param isOutdated whether the destination has another handle by now
      */
-    Outdated awaitRefusal(BiPredicate<LarchDestination, Integer> isOutdated, long deadlineNanos)
-            throws InterruptedException {
+    Outdated awaitRefusal(BiPredicate<SendTarget, Integer> isOutdated, long deadlineNanos) throws InterruptedException {
         lock.lock();
         try {
             while (true) {
                 if (!refused.isEmpty()) return Outdated.REFUSED;
                 boolean waits = false;
                 for (Sent sent : sends) {
-                    if (!(sent.last.send instanceof Unawaited)) continue;
+                    if (!(sent.last.send instanceof Unawaited) || sent.stale) continue;
                     if (sent.last.on.end() != null) continue; // is sent again with the handle of that time
                     waits |= isOutdated.test(sent.destination, sent.handle);
                 }
@@ -296,12 +329,22 @@ final class Unanswered implements PendingSend.Sink {
         }
     }
 
+    /** Adds the sends that no thread waits for. */
+    void collectOutstanding(List<OutstandingSend> into) {
+        lock.lock();
+        try {
+            for (Sent sent : sends) if (!sent.awaited) into.add(new OutstandingSend(this, sent, sent.stale));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns what must be sent again, in order. */
     List<Sent> lost() {
         lock.lock();
         try {
             List<Sent> lost = new ArrayList<>();
-            for (Sent sent : sends) if (isLost(sent.last)) lost.add(sent);
+            for (Sent sent : sends) if (!sent.stale && isLost(sent.last)) lost.add(sent);
             return lost;
         } finally {
             lock.unlock();
@@ -317,12 +360,19 @@ final class Unanswered implements PendingSend.Sink {
     public void completed(List<PendingSend> answered) {
         List<PendingSend> ended = new ArrayList<>(answered.size());
         boolean repeats = false;
+        boolean reroutes = false;
         lock.lock();
         try {
             for (PendingSend send : answered) {
                 Unawaited unawaited = (Unawaited) send;
                 boolean lost = send.failure() != null && send.failure() == unawaited.on.end();
-                if (lost && !over) continue; // the next transport gets it
+                if (lost && resends && !over) continue; // the next transport gets it
+                if (!lost && !over && JmsErrors.is(ErrorCode.STALE_ROUTE, send.failure())) {
+                    unawaited.sent.stale = true;
+                    unawaited.sent.staleSinceNanos = clock.nanoTime();
+                    reroutes = true;
+                    continue;
+                }
                 if (send.failure() != null && unawaited.sent.last.send == send && mayRepeat(unawaited.sent)) {
                     repeats |= sends.contains(unawaited.sent) && refused.add(unawaited.sent);
                     continue;
@@ -336,6 +386,7 @@ final class Unanswered implements PendingSend.Sink {
         }
         tell(ended);
         if (repeats) completions.doSoon(repeat);
+        if (reroutes) session.staleRoute();
     }
 
     /** Sends nothing again any more, because the connection has ended. */

@@ -1,13 +1,16 @@
 package org.larchmq.jms.internal.session;
 
 import jakarta.jms.JMSException;
+import java.util.function.BiConsumer;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
-import org.larchmq.jms.internal.link.Link;
+import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Frames;
 
 /**
  * A connection's client identifier. The application may set it once, before it uses the connection (specification
@@ -40,19 +43,29 @@ final class ClientId {
         return made;
     }
 
-    void set(String id, Link link, int timeoutMillis) throws JMSException {
+    void set(String id, ShardConnections shards, int timeoutMillis) throws JMSException {
         if (value != null) throw JmsErrors.illegalState("the connection already has the client id '" + value + "'");
         if (used) throw JmsErrors.illegalState("the client id must be set before the connection is used");
         if (id == null || id.isEmpty()) {
             throw JmsErrors.refused(ErrorCode.INVALID_CLIENT_ID, "the client id is null or empty");
         }
         check(id);
-        link.callOrThrow(timeoutMillis, (requestId, out) -> {
+        BiConsumer<Integer, ByteWriter> frame = (requestId, out) -> {
             int mark = FrameType.SET_CLIENT_ID.begin(out);
             out.putInt(requestId).putShortString(id);
             FrameType.end(out, mark);
-        });
+        };
+        ShardConnection main = shards.connected(Routes.MAIN);
+        main.link().callOrThrow(timeoutMillis, frame);
         value = id;
+        for (ShardConnection shard : shards.all()) {
+            if (shard == main) continue;
+            shard.ifConnected(on -> {
+                Frames.Reply reply = on.call(timeoutMillis, frame);
+                // The shard has not yet dropped the id's former holder. Each new login states the id again.
+                if (reply.code() != ErrorCode.OK) on.fail(JmsErrors.refused(reply.code(), reply.text()));
+            });
+        }
     }
 
     private static void check(String id) throws JMSException {

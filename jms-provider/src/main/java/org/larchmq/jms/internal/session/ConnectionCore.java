@@ -3,32 +3,35 @@ package org.larchmq.jms.internal.session;
 import jakarta.jms.JMSException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.closing.CloseTime;
+import org.larchmq.jms.internal.compression.CompressionChoice;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.half.HalfGroups;
 import org.larchmq.jms.internal.half.HalfListeners;
-import org.larchmq.jms.internal.half.Halves;
 import org.larchmq.jms.internal.link.Binding;
-import org.larchmq.jms.internal.link.BrokerDestinations;
+import org.larchmq.jms.internal.link.Dialer;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.ProducerIdentity;
 import org.larchmq.jms.internal.message.ObjectTrust;
 import org.larchmq.jms.internal.options.ClientOptions;
-import org.larchmq.jms.internal.receive.ConsumerInbox;
-import org.larchmq.jms.internal.receive.Deliveries;
+import org.larchmq.jms.internal.options.LarchUri;
+import org.larchmq.jms.internal.receive.ConsumerPartitions;
 import org.larchmq.jms.internal.time.Clock;
-import org.larchmq.message.ErrorCode;
+import org.larchmq.scram.SaltedPasswords;
 import org.larchmq.wire.ClientIdentity;
 
 /** What the sessions of one connection share. Safe from any thread. */
 final class ConnectionCore {
     private final ClientOptions options;
     private final ObjectTrust trust;
-    private final Link link;
-    private final ClientIdentity identity;
-    private final BrokerDestinations destinations;
-    private final Halves halves;
-    private final HalfListeners halfListeners;
-    private final Deliveries deliveries = new Deliveries();
+    private final Clock clock;
+    private final CompressionChoice compression;
+    private final Consumer<JMSException> giveUp;
+    private final ShardConnections shards;
+    private final RouteFollower follower = new RouteFollower(this);
+    private final HalfGroups halfGroups = new HalfGroups();
     private final ExceptionReports exceptions = new ExceptionReports();
     private final ClientId clientId;
     private final AtomicInteger sessions = new AtomicInteger();
@@ -36,15 +39,23 @@ final class ConnectionCore {
     private final AtomicLong transactions = new AtomicLong();
     private volatile boolean closed;
 
-    ConnectionCore(ClientOptions options, Link link, ClientIdentity identity) {
-        this.options = options;
-        this.link = link;
-        this.identity = identity;
+    /** @param giveUp ends the connection for good */
+    ConnectionCore(
+            LarchUri uri, boolean failsOver, SaltedPasswords salted, Clock clock, Consumer<JMSException> giveUp) {
+        this.clock = clock;
+        this.giveUp = giveUp;
+        options = uri.options();
         trust = new ObjectTrust(options.trustedPackages());
-        destinations = new BrokerDestinations(link, options.requestTimeoutMillis());
-        halves = new Halves(link, destinations, options);
-        halfListeners = new HalfListeners(halves, trust);
+        compression = new CompressionChoice(options.compression(), options.compressionMinBytes());
         clientId = new ClientId(options.clientId());
+        shards = new ShardConnections(
+                name -> new ShardConnection(
+                        this,
+                        name,
+                        uri,
+                        new Dialer(uri, uri.failover(), salted, clock),
+                        new Link(failsOver, options.failoverTimeoutMillis(), clock)),
+                follower::wake);
     }
 
     ClientOptions options() {
@@ -55,30 +66,67 @@ final class ConnectionCore {
         return trust;
     }
 
+    /** The link to the shard that the URL has reached. All links end together. */
     Link link() {
-        return link;
+        return shards.home().link();
     }
 
     Clock clock() {
-        return link.clock();
+        return clock;
     }
 
-    BrokerDestinations destinations() {
-        return destinations;
+    CompressionChoice compression() {
+        return compression;
     }
 
-    /** Makes requests about half messages. */
-    Halves halves() {
-        return halves;
+    ShardConnections shards() {
+        return shards;
     }
 
-    /** Answers the broker's questions about half messages. */
-    HalfListeners halfListeners() {
-        return halfListeners;
+    RouteFollower follower() {
+        return follower;
     }
 
-    Deliveries deliveries() {
-        return deliveries;
+    HalfGroups halfGroups() {
+        return halfGroups;
+    }
+
+    void giveUp(JMSException why) {
+        giveUp.accept(why);
+    }
+
+    /** Has every shard ask this connection about a group's half messages. Replaces the group's earlier listener. */
+    void listenToChecks(String group, HalfListeners.Listener listener) throws JMSException {
+        // Connect first, so that a refusal is thrown here instead of failing a dial.
+        if (!halfGroups.has(group)) shards.reachable(shards.routes().shardNames());
+        if (!halfGroups.put(group, listener)) return;
+        try {
+            setListening(group, true);
+        } catch (JMSException | RuntimeException e) {
+            halfGroups.remove(group); // the next call asks again, and a reconnect does not ask for what was refused
+            throw e;
+        }
+        follower.wake();
+    }
+
+    void stopListeningToChecks() throws JMSException {
+        for (String group : halfGroups.names()) {
+            halfGroups.remove(group);
+            setListening(group, false);
+        }
+    }
+
+    private void setListening(String group, boolean listens) throws JMSException {
+        for (ShardConnection shard : shards.all())
+            shard.ifConnected(on -> shard.halves().listen(on, group, listens));
+    }
+
+    /** @throws jakarta.jms.InvalidDestinationException for a temporary destination that another connection has made */
+    void checkMayConsume(LarchDestination destination) throws JMSException {
+        if (!destination.kind().isTemporary()) return;
+        for (ShardConnection shard : shards.all()) if (shard.destinations().owns(destination)) return;
+        throw JmsErrors.invalidDestination(
+                destination + " was created by another connection, and only that connection may consume from it");
     }
 
     ExceptionReports exceptions() {
@@ -96,11 +144,11 @@ final class ConnectionCore {
 
     /** Names the threads of the next session. */
     String nextSessionName() {
-        return "larchmq-" + link.transport().peer() + "-session-" + sessions.incrementAndGet();
+        return "larchmq-" + link().transport().peer() + "-session-" + sessions.incrementAndGet();
     }
 
     /** Makes the identity of the next session as a producer. */
-    ProducerIdentity nextProducer(Binding binding) {
+    ProducerIdentity nextProducer(Binding binding, ClientIdentity identity) {
         return new ProducerIdentity(binding, identity, producers.incrementAndGet());
     }
 
@@ -108,21 +156,14 @@ final class ConnectionCore {
         return transactions.incrementAndGet();
     }
 
-    /**
-     * Ends a consumer that the broker has ended, or does not make again after a loss. Its receivers, or the exception
-     * listener, are told.
-     */
-    void consumerEnded(ConsumerInbox consumer, ErrorCode code, String text) {
-        deliveries.remove(consumer);
-        JMSException why =
-                JmsErrors.refused(code, "the broker has closed a consumer of " + consumer.destination() + ": " + text);
-        consumer.session().fail(consumer, why);
-        if (consumer.listener() != null) tellExceptionListener(why);
+    /** Ends a consumer on all shards. Its receivers, or the exception listener, are told. */
+    void failConsumer(ConsumerPartitions consumer, JMSException why) {
+        if (consumer.fail(why) && consumer.listener() != null) tellExceptionListener(why);
     }
 
     /** Tells the application's exception listener. */
     void tellExceptionListener(JMSException why) {
-        exceptions.tell(why, "larchmq-" + link.transport().peer() + "-exceptions");
+        exceptions.tell(why, "larchmq-" + link().transport().peer() + "-exceptions");
     }
 
     void markClosed() {
@@ -141,7 +182,7 @@ final class ConnectionCore {
     void checkUsable() throws JMSException {
         checkOpen();
         clientId.markUsed();
-        JMSException end = link.end();
+        JMSException end = link().end();
         if (end != null) throw JmsErrors.again(end);
     }
 }

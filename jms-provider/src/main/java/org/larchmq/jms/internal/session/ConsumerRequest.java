@@ -76,6 +76,24 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
         return from.kind().isTopic() && kind == Kind.PLAIN;
     }
 
+    boolean isDurable() {
+        return kind.isDurable();
+    }
+
+    /** Returns the frame that creates the consumer, without credit. */
+    CreateConsumer frame(int requestId, int consumerId, int moreFlags) {
+        return new CreateConsumer(
+                requestId,
+                consumerId,
+                from.kind(),
+                from.name(),
+                selector == null ? "" : selector,
+                flags() | moreFlags,
+                subscription,
+                0,
+                0);
+    }
+
     /** Flags of CREATE_CONSUMER. */
     int flags() {
         return kind.flags | (noLocal ? CreateConsumer.NO_LOCAL : 0) | (isPattern(from) ? CreateConsumer.WILDCARDS : 0);

@@ -4,9 +4,12 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.SendOptions;
@@ -16,6 +19,7 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageKeys;
 import org.larchmq.message.Names;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 
@@ -67,7 +71,7 @@ public final class ExtensionAccess {
         /** Returns when the broker has confirmed the messages, or, in a transaction, when they are part of it. */
         public void send() throws JMSException {
             session.checkOpen();
-            session.parts().batches().send(messages);
+            session.transactions().sendBatch(messages);
         }
     }
 
@@ -76,19 +80,41 @@ public final class ExtensionAccess {
         return new HalfAccess(session);
     }
 
-    /** Sends an administrative command, and returns what the broker has answered. */
-    public String administer(String command) throws JMSException {
+    /** The newest known routes. */
+    public Routes routes() {
+        return session.connection().shards().routes();
+    }
+
+    /** Returns the names of all shards, the reachable ones first. */
+    public List<String> reachableFirst() throws JMSException {
         session.checkOpen();
-        return session.connection()
-                .link()
+        Set<String> names = new LinkedHashSet<>();
+        for (ShardConnection shard : session.connection().shards().reachable(routes().shardNames()))
+            names.add(shard.name());
+        names.addAll(routes().shardNames());
+        return List.copyOf(names);
+    }
+
+    /** A shard's clock, in ms since 1970. */
+    public long timeMillis(String shard) throws JMSException {
+        return link(shard).usable().time().currentTimeMillis();
+    }
+
+    private Link link(String shard) throws JMSException {
+        session.checkOpen();
+        return session.connection().shards().dial(shard).link();
+    }
+
+    /** Sends an administrative command, and returns what the broker has answered. */
+    public String administer(String shard, String command) throws JMSException {
+        return link(shard)
                 .callOrThrow(session.connection().options().requestTimeoutMillis(), adminFrame(command))
                 .name();
     }
 
     /** Like {@link #administer}, but never repeated after a failover: consumers would get the replay twice. */
-    public String seek(String command) throws JMSException {
-        session.checkOpen();
-        Transport transport = session.connection().link().usable();
+    public String seek(String shard, String command) throws JMSException {
+        Transport transport = link(shard).usable();
         transport.require(5, "seek");
         Frames.Reply reply = transport.call(session.connection().options().requestTimeoutMillis(), adminFrame(command));
         if (reply.code() != ErrorCode.OK) throw JmsErrors.refused(reply.code(), reply.text());
@@ -96,7 +122,7 @@ public final class ExtensionAccess {
     }
 
     /** Asks for one page of a find. It is repeated after a failover. */
-    public String find(String key, String after) throws JMSException {
+    public String find(String shard, String key, String after) throws JMSException {
         session.checkOpen();
         if (key == null || key.isBlank() || key.length() > MessageKeys.MAX_KEY_BYTES || !Names.isText(key)) {
             throw JmsErrors.illegalArgument("a search needs a message id, key or correlation id of 1 to "
@@ -105,8 +131,8 @@ public final class ExtensionAccess {
         if (after == null || !after.matches("[-\\w]{0,64}")) {
             throw JmsErrors.illegalArgument("the continuation is invalid; pass \"\" or next() of the previous page");
         }
-        session.connection().link().usable().require(5, "find");
-        return administer("find " + after + " " + key);
+        link(shard).usable().require(5, "find");
+        return administer(shard, "find " + after + " " + key);
     }
 
     private static BiConsumer<Integer, ByteWriter> adminFrame(String command) {

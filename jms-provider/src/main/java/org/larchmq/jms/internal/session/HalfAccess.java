@@ -6,9 +6,9 @@ import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.larchmq.jms.internal.half.HalfListeners;
-import org.larchmq.jms.internal.half.Halves;
 import org.larchmq.jms.internal.message.SendOptions;
 import org.larchmq.jms.internal.send.BatchMessage;
+import org.larchmq.jms.internal.send.Together;
 import org.larchmq.wire.HalfFrames;
 import org.larchmq.wire.Protocol;
 
@@ -20,18 +20,13 @@ public final class HalfAccess {
         this.session = session;
     }
 
-    public Halves halves() {
-        return session.connection().halves();
+    /** Answers check-backs for a group from now on, on every shard. */
+    public void listen(String group, HalfListeners.Listener listener) throws JMSException {
+        session.connection().listenToChecks(group, listener);
     }
 
-    public HalfListeners listeners() {
-        return session.connection().halfListeners();
-    }
-
-    /** The broker's clock, ms since 1970. */
-    public long brokerTimeMillis() {
-        return session.transport().time().currentTimeMillis();
-    }
+    /** A stored half, the shard that holds it, and that shard's time in ms since 1970. */
+    public record Prepared(HalfFrames.Half half, HalfListeners shard, long timeMillis) {}
 
     /** Begins a half. */
     public Preparation newHalf() {
@@ -50,10 +45,23 @@ public final class HalfAccess {
         }
 
         /** Returns when the broker has stored them. */
-        public HalfFrames.Half prepare(String group) throws JMSException {
+        public Prepared prepare(String group) throws JMSException {
             session.checkOpen();
-            return halves().prepare(
-                            group, session.parts().sender().encodeTogether(messages, Protocol.TRANSACTION_STAGE_BYTES));
+            return session.sender().retryingStale(() -> {
+                List<RoutingSender.Routed> routed = session.sender().route(messages);
+                SessionParts parts = RoutingSender.onlyShard(routed, "a transactional send");
+                Together encoded = parts.sender()
+                        .encodeTogether(
+                                routed.stream()
+                                        .map(RoutingSender.Routed::message)
+                                        .toList(),
+                                Protocol.TRANSACTION_STAGE_BYTES);
+                HalfFrames.Half half = parts.shard().halves().prepare(group, encoded);
+                return new Prepared(
+                        half,
+                        parts.shard().halfListeners(),
+                        parts.binding().transport().time().currentTimeMillis());
+            });
         }
     }
 }

@@ -144,7 +144,7 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
 
     @Override
     public boolean isAlive() {
-        return !core.isClosed() && !core.link().isDown();
+        return !core.isClosed() && core.shards().isAnyConnected();
     }
 
     @Override
@@ -152,11 +152,13 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
         core.checkUsable();
         life.reset();
         Ending ending = new Ending();
-        for (LarchDestination temporary : core.destinations().ownTemporaries()) {
-            ending.step(() -> core.destinations().deleteTemporary(temporary));
+        for (ShardConnection shard : core.shards().all()) {
+            for (LarchDestination temporary : shard.destinations().ownTemporaries()) {
+                ending.step(() -> shard.destinations().deleteTemporary(temporary));
+            }
         }
         core.exceptions().setListener(null);
-        ending.step(core.halfListeners()::forgetAll).end();
+        ending.step(core::stopListeningToChecks).end();
     }
 
     // Identity and information.
@@ -171,7 +173,7 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
     @Override
     public void setClientID(String id) throws JMSException {
         core.checkOpen();
-        core.clientId().set(id, core.link(), core.options().requestTimeoutMillis());
+        core.clientId().set(id, core.shards(), core.options().requestTimeoutMillis());
     }
 
     @Override
@@ -195,11 +197,13 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
     @Override
     public void deleteTemporary(LarchDestination destination) throws JMSException {
         core.checkUsable();
-        if (core.deliveries().hasConsumerOf(destination)) {
-            throw JmsErrors.refused(
-                    ErrorCode.DESTINATION_IN_USE, destination + " still has consumers; close them first");
+        for (ShardConnection shard : core.shards().all()) {
+            if (shard.deliveries().hasConsumerOf(destination)) {
+                throw JmsErrors.refused(
+                        ErrorCode.DESTINATION_IN_USE, destination + " still has consumers; close them first");
+            }
+            shard.destinations().deleteTemporary(destination);
         }
-        core.destinations().deleteTemporary(destination);
     }
 
     // For application servers.
@@ -214,11 +218,11 @@ public class LarchConnection implements QueueConnection, TopicConnection, Reusab
         core.checkUsable();
         LarchConnectionConsumer.checkPool(pool, maxMessages);
         LarchSession session = createSession(Session.CLIENT_ACKNOWLEDGE);
-        session.core().parts().consumers().lend();
+        session.core().consumers().lend();
         boolean made = false;
         try {
             ConnectionConsumer consumer = LarchConnectionConsumer.start(
-                    session.core(), opening.open(session).inbox(), pool, maxMessages);
+                    session.core(), opening.open(session).partitions(), pool, maxMessages);
             made = true;
             return consumer;
         } finally {

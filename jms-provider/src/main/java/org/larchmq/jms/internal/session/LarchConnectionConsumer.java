@@ -10,6 +10,7 @@ import org.larchmq.jms.internal.error.ApplicationFailures;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.net.Threads;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
+import org.larchmq.jms.internal.receive.ConsumerPartitions;
 import org.larchmq.jms.internal.receive.Receiver;
 import org.larchmq.jms.spi.LendingConsumer;
 import org.slf4j.Logger;
@@ -25,19 +26,18 @@ final class LarchConnectionConsumer implements LendingConsumer {
     private static final int PAUSE_MILLIS = 1000;
 
     private final SessionCore session;
-    private final ConsumerInbox consumer;
-    private final Receiver receiver;
+    private final ConsumerPartitions consumer;
+
     private final ServerSessionPool pool;
     private final int maxMessages;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private LarchConnectionConsumer(
-            SessionCore session, ConsumerInbox consumer, ServerSessionPool pool, int maxMessages) {
+            SessionCore session, ConsumerPartitions consumer, ServerSessionPool pool, int maxMessages) {
         this.session = session;
         this.consumer = consumer;
         this.pool = pool;
         this.maxMessages = maxMessages;
-        receiver = session.parts().receiver();
     }
 
     static void checkPool(ServerSessionPool pool, int maxMessages) throws JMSException {
@@ -52,12 +52,12 @@ final class LarchConnectionConsumer implements LendingConsumer {
      * @param maxMessages how many messages a session of the pool is lent at once
      */
     static LarchConnectionConsumer start(
-            SessionCore session, ConsumerInbox consumer, ServerSessionPool pool, int maxMessages) {
+            SessionCore session, ConsumerPartitions consumer, ServerSessionPool pool, int maxMessages) {
         LarchConnectionConsumer made = new LarchConnectionConsumer(session, consumer, pool, maxMessages);
         session.onClose(made.closed::countDown);
         session.endWithReset();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        Threads.forApplication(made::run, session.parts().name() + "-connection-consumer", loader)
+        Threads.forApplication(made::run, session.name() + "-connection-consumer", loader)
                 .start();
         return made;
     }
@@ -68,7 +68,7 @@ final class LarchConnectionConsumer implements LendingConsumer {
         return pool;
     }
 
-    ConsumerInbox inbox() {
+    ConsumerPartitions partitions() {
         return consumer;
     }
 
@@ -81,7 +81,7 @@ final class LarchConnectionConsumer implements LendingConsumer {
     private void run() {
         while (closed.getCount() > 0) {
             try {
-                if (!receiver.awaitToLend(consumer)) return;
+                if (!awaitMessage()) return;
                 hand(pool.getServerSession());
             } catch (Throwable e) { // top of the thread; and the pool belongs to an application
                 if (closed.getCount() == 0 || session.connection().link().end() != null) return;
@@ -89,6 +89,18 @@ final class LarchConnectionConsumer implements LendingConsumer {
                 failed(JmsErrors.asException(e));
                 if (isEnded) return; // by the broker
             }
+        }
+    }
+
+    /** Waits until there is a message that could be lent. Returns false when the consumer is closed. */
+    private boolean awaitMessage() throws JMSException {
+        while (true) {
+            ConsumerInbox ready = consumer.isSplit()
+                    ? consumer.awaitReady(Long.MAX_VALUE)
+                    : consumer.all().get(0);
+            if (ready == null) return false;
+            if (session.shards().of(ready).receiver().awaitToLend(ready)) return true;
+            if (!consumer.isSplit()) return false;
         }
     }
 
@@ -110,18 +122,28 @@ final class LarchConnectionConsumer implements LendingConsumer {
         throw JmsErrors.illegalState("the ServerSessionPool has a session of another connection: " + own);
     }
 
-    /** Lends a session what is here. Returns whether there was anything. */
+    /** Lends a session what is here of the next partition that has anything. Returns whether there was one. */
     private boolean lend(SessionCore target) throws JMSException {
-        Receiver.Loan loan = receiver.takeToLend(consumer, maxMessages);
-        if (loan.messages().isEmpty()) return false;
-        if (target.parts().lent().add(consumer, loan.messages(), loan.cameOver())) return true;
-        session.parts().redelivery().returnLoan(consumer, loan);
-        throw JmsErrors.illegalState("the ServerSessionPool has a session that is closed");
+        for (ConsumerInbox partition : consumer.inTurn()) {
+            SessionParts parts = session.shards().of(partition);
+            Receiver.Loan loan = parts.receiver().takeToLend(partition, maxMessages);
+            if (loan.messages().isEmpty()) continue;
+            boolean isLent = false;
+            try {
+                isLent = !target.isClosed()
+                        && target.shards().on(parts.shard()).lent().add(partition, loan.messages(), loan.cameOver());
+            } finally {
+                if (!isLent) parts.redelivery().returnLoan(partition, loan);
+            }
+            if (isLent) return true;
+            throw JmsErrors.illegalState("the ServerSessionPool has a session that is closed");
+        }
+        return false;
     }
 
     @Override
     public boolean hasFailed() {
-        return session.parts().inbox().hasFailed(consumer);
+        return consumer.hasFailed();
     }
 
     @Override
@@ -131,13 +153,17 @@ final class LarchConnectionConsumer implements LendingConsumer {
 
     @Override
     public void takeBack(Session from) throws JMSException {
-        coreOf(from).parts().redelivery().returnAll();
+        coreOf(from).returnAll();
     }
 
     /** Gives back what a session was lent whose {@code run()} will not be called. That does not count as an attempt. */
     private void giveBackLent(SessionCore target) throws JMSException {
-        ConsumerInbox borrowed = target.parts().lent().of(consumer);
-        if (borrowed != null) target.parts().redelivery().returnBuffered(borrowed);
+        for (ConsumerInbox partition : consumer.all()) {
+            SessionParts parts =
+                    target.shards().find(session.shards().of(partition).shard().name());
+            ConsumerInbox borrowed = parts == null ? null : parts.lent().of(partition);
+            if (borrowed != null) parts.redelivery().returnBuffered(borrowed);
+        }
     }
 
     /** Gives the messages back, because the pool has no session for them, and pauses before the next attempt. */
@@ -148,14 +174,14 @@ final class LarchConnectionConsumer implements LendingConsumer {
                         JmsErrors.illegalState("the ServerSessionPool failed: " + ApplicationFailures.describe(e)), e);
         try {
             session.connection().tellExceptionListener(why);
-            session.parts().redelivery().returnAll();
+            session.returnAll();
             closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             LOG.debug("The thread of a connection consumer was interrupted and continues", interrupted);
         } catch (Throwable again) {
             if (session.isClosed()) return;
             LOG.warn("LMQ615 A connection consumer could not requeue messages; its connection is closed", again);
-            session.transport().fail(JmsErrors.asException(again)); // the broker then takes them back
+            session.failTransports(JmsErrors.asException(again)); // the broker then takes them back
         }
     }
 }

@@ -139,13 +139,13 @@ public final class LarchProducer implements QueueSender, TopicPublisher {
     // Sending. Every method ends in one of the first two.
 
     private void send(LarchDestination to, Message message, SendOptions how) throws JMSException {
-        session.parts().sender().send(to, checked(message), how);
+        session.sender().send(to, checked(message), how, null);
     }
 
     private void sendAsync(LarchDestination to, Message message, SendOptions how, CompletionListener listener)
             throws JMSException {
         if (listener == null) throw new IllegalArgumentException("the completion listener is null");
-        session.parts().sender().sendAsync(to, checked(message), how, listener);
+        session.sender().send(to, checked(message), how, listener);
     }
 
     private static Message checked(Message message) throws MessageFormatException {

@@ -4,27 +4,35 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.QueueBrowser;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.receive.BrowserInbox;
+import org.larchmq.routing.Routes;
 
 /**
  * A browser as the API has it: looks at the messages of a queue without taking them. Each enumeration shows what is in
- * the queue when its first element is asked for, without messages that are gone when their turn comes.
+ * the queue when its first element is asked for, without messages that are gone when their turn comes. The partitions
+ * of a queue follow one another, and one that is unreachable fails the enumeration.
  */
 final class LarchQueueBrowser implements QueueBrowser {
     private final SessionCore session;
     private final Queue queue;
     private final String selector;
-    private final Set<BrowserInbox> open = ConcurrentHashMap.newKeySet();
-    private BrowserInbox unused;
+    private final Set<Partition> open = ConcurrentHashMap.newKeySet();
+    private List<Partition> unused;
+    private Routes openedWith;
     private volatile boolean closed;
 
     /** @throws JMSException when the broker refuses the queue or the selector */
@@ -35,18 +43,42 @@ final class LarchQueueBrowser implements QueueBrowser {
         unused = open();
     }
 
-    private BrowserInbox open() throws JMSException {
+    private record Partition(SessionParts parts, BrowserInbox inbox) {
+        boolean isGone() {
+            return inbox.isLost() || inbox.isClosed();
+        }
+    }
+
+    private List<Partition> open() throws JMSException {
         ConnectionCore connection = session.connection();
-        int timeoutMillis = connection.options().requestTimeoutMillis();
-        session.parts().browsers().makeRoom();
-        BrowserInbox inbox = connection
-                .link()
-                .repeat(on -> BrowserInbox.open(
-                        connection.deliveries(), on, ConsumerRequest.own(queue), selector, timeoutMillis));
-        session.parts().browsers().add(inbox);
-        open.removeIf(BrowserInbox::isClosed);
-        open.add(inbox);
-        return inbox;
+        LarchDestination own = ConsumerRequest.own(queue);
+        return connection.shards().retryingStale(connection.options().requestTimeoutMillis(), () -> {
+            openedWith = connection.shards().routes();
+            List<String> shards = new ArrayList<>(openedWith.readers(own.kind(), own.name()));
+            // Shards that have just gained slots hold the newer messages of those groups.
+            shards.sort(Comparator.comparing(openedWith.route(own.name()).takers()::contains));
+            List<Partition> opened = new ArrayList<>();
+            try {
+                for (String shard : shards) opened.add(open(connection.shards().connected(shard), own));
+            } catch (JMSException e) {
+                new Ending().step(() -> close(opened)).quietly(e::addSuppressed);
+                throw e;
+            }
+            return opened;
+        });
+    }
+
+    private Partition open(ShardConnection shard, LarchDestination own) throws JMSException {
+        int timeoutMillis = session.connection().options().requestTimeoutMillis();
+        SessionParts parts = session.shards().on(shard);
+        parts.browsers().makeRoom();
+        BrowserInbox inbox =
+                shard.link().repeat(on -> BrowserInbox.open(shard.deliveries(), on, own, selector, timeoutMillis));
+        parts.browsers().add(inbox);
+        open.removeIf(each -> each.inbox.isClosed());
+        Partition made = new Partition(parts, inbox);
+        open.add(made);
+        return made;
     }
 
     private void checkOpen() throws JMSException {
@@ -69,40 +101,43 @@ final class LarchQueueBrowser implements QueueBrowser {
     @Override
     public Enumeration<?> getEnumeration() throws JMSException {
         checkOpen();
-        if (session.parts().inbox().acknowledger().isAutomatic()) {
-            session.parts().inbox().acknowledger().flush(); // consumed messages must not show
+        for (SessionParts parts : session.shards().all()) {
+            if (parts.inbox().acknowledger().isAutomatic())
+                parts.inbox().acknowledger().flush(); // consumed messages must not show
         }
-        BrowserInbox inbox = unused == null || unused.isLost() || unused.isClosed() ? open() : unused;
+        List<Partition> prepared = unused;
         unused = null;
-        return new Messages(inbox);
+        if (prepared == null) return new Messages(open());
+        if (openedWith == session.connection().shards().routes()
+                && prepared.stream().noneMatch(Partition::isGone)) return new Messages(prepared);
+        close(prepared);
+        return new Messages(open());
     }
 
     private final class Messages implements Enumeration<Message> {
-        private final BrowserInbox inbox;
+        private final ArrayDeque<Partition> remaining;
         private Delivered next;
-        private boolean ended;
 
-        Messages(BrowserInbox inbox) {
-            this.inbox = inbox;
+        Messages(List<Partition> partitions) {
+            remaining = new ArrayDeque<>(partitions);
         }
 
         /** @throws jakarta.jms.JMSRuntimeException when the connection is lost, or too many others were begun since */
         @Override
         public boolean hasMoreElements() {
-            if (next != null) return true;
-            if (ended || inbox.isClosed() && inbox.givenUpBecause() == null) return false;
-            next = Unchecked.get(this::advance);
+            while (next == null && !remaining.isEmpty()) {
+                BrowserInbox inbox = remaining.getFirst().inbox;
+                if (inbox.isClosed() && inbox.givenUpBecause() == null) return false;
+                next = Unchecked.get(() -> advance(inbox));
+            }
             return next != null;
         }
 
-        private Delivered advance() throws JMSException {
+        private Delivered advance(BrowserInbox inbox) throws JMSException {
             Delivered delivered = inbox.next();
             while (delivered != null && session.isExpired(delivered)) delivered = inbox.next();
-            if (delivered != null) return delivered;
-            ended = true;
-            open.remove(inbox);
-            session.parts().browsers().close(inbox, session.connection().closeTime());
-            return null;
+            if (delivered == null) close(List.of(remaining.removeFirst()));
+            return delivered;
         }
 
         @Override
@@ -110,7 +145,9 @@ final class LarchQueueBrowser implements QueueBrowser {
             if (!hasMoreElements()) throw new NoSuchElementException("the browser is at the end of " + queue);
             Delivered message = next;
             next = null;
-            return session.decode(inbox.queue(), message);
+            Partition from = remaining.getFirst();
+            return session.decode(
+                    from.inbox.queue(), message, from.parts.binding().transport());
         }
     }
 
@@ -118,11 +155,16 @@ final class LarchQueueBrowser implements QueueBrowser {
     public void close() throws JMSException {
         if (closed) return;
         closed = true;
+        close(List.copyOf(open));
+    }
+
+    private void close(List<Partition> partitions) throws JMSException {
         CloseTime time = session.connection().closeTime();
         Ending ending = new Ending();
-        for (BrowserInbox inbox : open)
-            ending.step(() -> session.parts().browsers().close(inbox, time));
-        open.clear();
+        for (Partition each : partitions) {
+            open.remove(each);
+            ending.step(() -> each.parts.browsers().close(each.inbox, time));
+        }
         ending.end();
     }
 }

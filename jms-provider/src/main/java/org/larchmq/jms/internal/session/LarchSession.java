@@ -154,7 +154,8 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
 
     private LarchDestination temporary(DestinationKind kind) throws JMSException {
         checkUsable();
-        return LarchDestination.of(kind, core.connection().destinations().makeTemporary(kind), owner);
+        return LarchDestination.of(
+                kind, core.connection().shards().any().destinations().makeTemporary(kind), owner);
     }
 
     private void checkUsable() throws JMSException {
@@ -176,7 +177,7 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
             return new LarchProducer(core, null);
         }
         LarchDestination own = ConsumerRequest.own(destination);
-        core.connection().destinations().handle(own); // shows whether the broker accepts the destination
+        core.sender().checkAccepted(own);
         return new LarchProducer(core, own);
     }
 
@@ -316,7 +317,7 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     public QueueBrowser createBrowser(Queue queue, String selector) throws JMSException {
         domain.checkQueues("createBrowser");
         checkUsable();
-        core.connection().destinations().checkMayConsume(ConsumerRequest.own(queue));
+        core.connection().checkMayConsume(ConsumerRequest.own(queue));
         return new LarchQueueBrowser(core, queue, selector);
     }
 
@@ -331,7 +332,7 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     public void recover() throws JMSException {
         core.checkOpen();
         if (getTransacted()) throw JmsErrors.illegalState("a transacted session is rolled back, not recovered");
-        if (!core.parts().feed().recoverKey()) core.parts().redelivery().returnAll();
+        if (!core.feed().recoverKey()) core.returnAll();
     }
 
     @Override
@@ -354,13 +355,13 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     @Override
     public boolean getTransacted() throws JMSException {
         core.checkOpen();
-        return core.parts().transaction() != null;
+        return core.isTransacted();
     }
 
     @Override
     public int getAcknowledgeMode() throws JMSException {
         core.checkOpen();
-        return core.parts().mode().sessionMode();
+        return core.mode().sessionMode();
     }
 
     // For application servers.
@@ -368,14 +369,14 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
     @Override
     public MessageListener getMessageListener() throws JMSException {
         core.checkOpen();
-        return core.parts().lent().listener();
+        return core.lentListener();
     }
 
     /** Sets the listener for messages that a connection consumer lends to this session; {@link #run} calls it. */
     @Override
     public void setMessageListener(MessageListener listener) throws JMSException {
         core.checkOpen();
-        core.parts().lent().setListener(listener);
+        core.setLentListener(listener);
     }
 
     /** Hands the messages that were lent to this session to its listener, in the calling thread. */
@@ -391,6 +392,6 @@ public class LarchSession implements QueueSession, TopicSession, ContextSession 
 
     @Override
     public String toString() {
-        return "LarchSession[" + core.parts().mode() + "]";
+        return "LarchSession[" + core.mode() + "]";
     }
 }

@@ -46,6 +46,7 @@ public final class LarchXaConnection extends LarchConnection implements XAQueueC
     @Override
     public LarchXaSession createXASession() throws JMSException {
         SessionCore session = life().openSession(AckMode.of(LarchXaSession.AUTO_ACKNOWLEDGE, core().options()), true);
+        session.shards().on(core().shards().home().name());
         BranchStore store = new BranchStore(session.transport(), anonymous, elsewhere, associations);
         SessionXaResource resource =
                 new SessionXaResource(session, session.parts().branchWork(), branches, store, core().clock());

@@ -109,7 +109,7 @@ final class ListenerDispatcher {
     /** Ends the transport, which gives every message back: it is not known which one was in whose hands. */
     private void failed(Throwable e) {
         LOG.warn("LMQ612 Message delivery in {} failed; the connection to the broker is closed", name, e);
-        session.transport().fail(JmsErrors.asException(e));
+        session.failTransports(JmsErrors.asException(e));
     }
 
     /** Hands the consumer's current message to its listener, or has it given back. */
@@ -153,7 +153,7 @@ final class ListenerDispatcher {
                     "LMQ610 The application server's endpoint is not accepting messages of " + consumer.destination()
                             + "; they are requeued",
                     e);
-            session.parts().redelivery().returnUnseen(consumer);
+            session.shards().of(consumer).redelivery().returnUnseen(consumer);
             feed.pause(pauses.nextNanos());
             return false;
         }
@@ -161,8 +161,8 @@ final class ListenerDispatcher {
 
     private void passOver(ConsumerInbox consumer, JMSException refusal) throws JMSException {
         LOG.warn("LMQ611 A message of {} is not delivered: {}", consumer.destination(), refusal.getMessage());
-        session.parts().inbox().acknowledger().flush(); // gives the message back
+        consumer.session().acknowledger().flush(); // gives the message back
         session.connection().tellExceptionListener(refusal);
-        session.parts().redelivery().returnFollowers();
+        session.shards().of(consumer).redelivery().returnFollowers();
     }
 }

@@ -1,12 +1,8 @@
 package org.larchmq.jms.internal.session;
 
 import jakarta.jms.JMSException;
-import jakarta.jms.MessageListener;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -18,130 +14,97 @@ import org.larchmq.jms.internal.options.Option;
 import org.larchmq.jms.internal.receive.ConsumerCreation;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
 import org.larchmq.jms.internal.receive.Credits;
-import org.larchmq.jms.internal.receive.ListenerFeed;
 import org.larchmq.jms.internal.receive.SessionInbox;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.CreateConsumer;
 
-/** Makes a session's consumers at the broker, makes them again on each new transport, and closes them. */
+/** Makes a session's consumers on one shard, makes them again on each new transport, and closes them. */
 final class OpenConsumers {
-    private final ConnectionCore connection;
+    private final ShardConnection shard;
+    private final ClientOptions options;
     private final Binding binding;
     private final Link link;
     private final SessionInbox inbox;
     private final Credits credits;
-    private final ListenerFeed feed;
-    private final int timeoutMillis;
-    private final Set<LarchConsumer> handles = ConcurrentHashMap.newKeySet();
-    private volatile int listeners;
-    private volatile boolean lends;
 
-    OpenConsumers(ConnectionCore connection, Binding binding, SessionInbox inbox, Credits credits, ListenerFeed feed) {
-        this.connection = connection;
+    private final int timeoutMillis;
+
+    OpenConsumers(ShardConnection shard, Binding binding, SessionInbox inbox, Credits credits, ClientOptions options) {
+        this.shard = shard;
         this.binding = binding;
         this.inbox = inbox;
         this.credits = credits;
-        this.feed = feed;
+        this.options = options;
         link = binding.link();
-        timeoutMillis = connection.options().requestTimeoutMillis();
-    }
-
-    /** Has consumers that are made from now on lend their messages to other sessions. */
-    void lend() {
-        lends = true;
+        timeoutMillis = options.requestTimeoutMillis();
     }
 
     /**
-     * Makes a consumer.
+     * Makes a consumer. Returns null if the transport is lost, and does not wait for the next one.
      *
      * @param tracked whether the broker waits for acknowledgements
+     * @param lends whether other sessions process its messages
      */
-    ConsumerInbox open(ConsumerRequest request, boolean tracked) throws JMSException {
-        int id = connection.deliveries().nextId();
-        ClientOptions options = connection.options();
-        if (lends && options.prefetch() == 0) options = options.with(Option.PREFETCH, "1"); // no receiver would ask
-        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, options);
-        LarchDestination from = request.from();
-        consumer.setShared(!from.kind().isTopic() || (request.flags() & CreateConsumer.SHARED) != 0);
-        String selector = request.selector() == null ? "" : request.selector();
+    ConsumerInbox open(ConsumerRequest request, boolean tracked, boolean lends) throws JMSException {
+        int id = shard.deliveries().nextId();
+        ClientOptions own = lends && options.prefetch() == 0
+                ? options.with(Option.PREFETCH, "1")
+                : options; // no receiver would ask
+        ConsumerInbox consumer = new ConsumerInbox(id, inbox, request.from(), tracked, own);
+        consumer.setShared(!request.from().kind().isTopic() || (request.flags() & CreateConsumer.SHARED) != 0);
         int handling = tracked ? 0 : CreateConsumer.UNTRACKED;
         int details = options.deliveryDetails() ? CreateConsumer.DETAILS : 0;
-        int flags = request.flags() | details | (lends ? CreateConsumer.LENT : handling);
-        var frame = new CreateConsumer(0, id, from.kind(), from.name(), selector, flags, request.subscription(), 0, 0);
+        CreateConsumer frame = request.frame(0, id, details | (lends ? CreateConsumer.LENT : handling));
         consumer.setCreation(new ConsumerCreation(frame, link.failsOver()));
-        connection.deliveries().add(consumer);
+        shard.deliveries().add(consumer);
+        Transport on = link.transport();
         boolean opened = false;
         try {
-            while (!opened) opened = link.repeat(on -> openOn(on, consumer));
+            opened = openOn(on, consumer);
+        } catch (JMSException e) {
+            if (!link.isLossOf(on, e)) throw e;
         } finally {
-            if (!opened) connection.deliveries().remove(consumer);
+            if (!opened) shard.deliveries().remove(consumer);
         }
-        return consumer;
+        return opened ? consumer : null;
     }
 
     /** Returns false when the session has left the transport meanwhile, so that the consumer must be made again. */
     private boolean openOn(Transport on, ConsumerInbox consumer) throws JMSException {
-        requireSupport(on, consumer);
+
         Frames.Reply reply = on.callOrThrow(timeoutMillis, consumer.creation().request(on));
         consumer.creation().answered(on, reply);
         consumer.setTrackingAdvised(reply.value() == CreateConsumer.TRACKING_ADVISED);
         if (inbox.add(consumer, on)) return true;
         if (!inbox.isClosed()) return false;
         inbox.close(consumer);
-        int closeMillis = connection.options().closeTimeoutMillis();
+        int closeMillis = options.closeTimeoutMillis();
         link.unlessLost(
                 on,
                 () -> on.call(closeMillis, (id, out) -> new Frames.CloseConsumer(id, consumer.id(), 0).encode(out)));
         throw JmsErrors.closed("session");
     }
 
-    /** An older broker would take a pattern literally, and silently deliver nothing. */
-    private static void requireSupport(Transport on, ConsumerInbox consumer) throws JMSException {
-        if (ConsumerRequest.isPattern(consumer.destination())) on.require(5, "a wildcard subscription");
-    }
-
-    /** Keeps the application's handle, so that it is closed with the session. */
-    void add(LarchConsumer handle) {
-        handles.add(handle);
-    }
-
-    // Listeners.
-
-    boolean haveListeners() {
-        return listeners > 0;
-    }
-
-    void setListener(ConsumerInbox consumer, MessageListener listener) {
-        synchronized (this) {
-            if (consumer.listener() == null && listener != null) listeners++;
-            if (consumer.listener() != null && listener == null) listeners--;
-        }
-        inbox.setListener(consumer, listener);
-    }
-
     // Closing.
 
-    /** Closes one consumer, and waits until its listener has returned. */
-    void close(LarchConsumer handle, ConsumerInbox consumer) throws JMSException {
-        handles.remove(handle);
-        if (!inbox.close(consumer)) return;
-        CloseTime time = connection.closeTime();
+    /** Ends a consumer that is marked closed, and whose listener has returned. */
+    void close(ConsumerInbox consumer, CloseTime time) throws JMSException {
         new Ending()
-                .step(() -> awaitLastCall(consumer, time))
                 .step(() -> endAtBroker(consumer, time))
-                .step(() -> connection.deliveries().remove(consumer))
+                .step(() -> shard.deliveries().remove(consumer))
                 .step(() -> inbox.forgetUnlessHolding(consumer))
                 .end();
     }
 
-    private void awaitLastCall(ConsumerInbox consumer, CloseTime time) {
-        if (consumer.listener() == null) return;
-        synchronized (this) {
-            listeners--;
-        }
-        feed.awaitListener(consumer, time.forApplicationMillis());
+    /** Detaches from a partition while the application's consumer stays open. */
+    void retire(ConsumerInbox consumer, CloseTime time) throws JMSException {
+        inbox.retire(consumer);
+        new Ending()
+                .step(() -> shard.betweenRestores(() -> endAtBroker(consumer, time)))
+                .step(() -> shard.deliveries().remove(consumer))
+                .end();
     }
 
     /** Ends the consumer at the broker. With a transport that is lost it has ended already. */
@@ -160,13 +123,7 @@ final class OpenConsumers {
         new Frames.CloseConsumer(requestId, consumer.id(), consumer.lastSeen()).encode(out);
     }
 
-    /** Marks all consumers closed, so that they are not made again. */
-    void markClosed() {
-        for (LarchConsumer handle : handles) handle.markClosed();
-        inbox.closeConsumers();
-    }
-
-    /** Ends all consumers at the broker, after {@link #markClosed}. */
+    /** Ends all consumers at the broker, after they were marked closed. */
     void endAll(Transport on, CloseTime time) throws JMSException {
         List<Transport.PendingRequest> requests = new ArrayList<>();
         for (ConsumerInbox consumer : inbox.consumers()) {
@@ -179,15 +136,8 @@ final class OpenConsumers {
     /** Forgets all consumers. */
     void forgetAll() {
         for (ConsumerInbox consumer : inbox.clearConsumers()) {
-            if (!consumer.isLent()) connection.deliveries().remove(consumer);
+            if (!consumer.isLent()) shard.deliveries().remove(consumer);
         }
-    }
-
-    /** Closes all consumers of a session that stays open. */
-    void closeAll() throws JMSException {
-        Ending ending = new Ending();
-        for (LarchConsumer handle : handles) ending.step(handle::close);
-        ending.end();
     }
 
     // The connection.
@@ -200,14 +150,14 @@ final class OpenConsumers {
     /** Makes the consumers again on another transport, and returns them. They get no credit yet. */
     List<ConsumerInbox> makeAgain(Transport to) throws JMSException {
         List<ConsumerInbox> all = inbox.openConsumers();
-        for (ConsumerInbox consumer : all) requireSupport(to, consumer);
+
         List<Transport.PendingRequest> requests = new ArrayList<>();
         for (ConsumerInbox consumer : all)
             requests.add(to.ask(consumer.creation().request(to)));
         to.outbound().flush();
         for (int i = 0; i < all.size(); i++) {
             Frames.Reply reply = requests.get(i).await(timeoutMillis);
-            if (reply.code() != ErrorCode.OK) connection.consumerEnded(all.get(i), reply.code(), reply.text());
+            if (reply.code() != ErrorCode.OK) shard.consumerEnded(all.get(i), reply.code(), reply.text());
             else all.get(i).creation().answered(to, reply);
         }
         return all;

@@ -1,15 +1,16 @@
 package org.larchmq.jms.internal.session;
 
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Closing;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
-import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.message.Delivery;
 import org.larchmq.jms.internal.message.LarchMessage;
@@ -18,69 +19,157 @@ import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.receive.AckMode;
-import org.larchmq.jms.internal.receive.Acknowledger;
 import org.larchmq.jms.internal.receive.ConsumerInbox;
+import org.larchmq.jms.internal.receive.Expiry;
+import org.larchmq.jms.internal.receive.ListenerFeed;
+import org.larchmq.jms.internal.receive.SessionInboxes;
+import org.larchmq.jms.internal.send.CompletionQueue;
 import org.larchmq.jms.internal.send.MessageSender;
 import org.larchmq.jms.internal.transaction.BranchSession;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One session: moves it with its connection from transport to transport, ends its units of work, and closes it. The
+ * One session: holds what its shards share, ends its units of work, and closes it. The
  * API's objects ({@link LarchSession}, consumers, producers, browsers) work through it.
  */
 final class SessionCore implements BranchSession {
     private static final Logger LOG = LoggerFactory.getLogger(SessionCore.class);
 
     private final ConnectionCore connection;
-    private final SessionParts parts;
-    private final Binding binding;
-    private final Link link;
     private final ClientOptions options;
-    private final Acknowledger acknowledger;
+    private final String name;
+    private final boolean forBranches;
+    private final SessionShards shards;
+    private final SessionInboxes inboxes;
+    private final ListenerFeed feed;
+    private final CompletionQueue completions;
+    private final RoutingSender sender;
+    private final SessionConsumers consumers = new SessionConsumers();
+    private final SessionTransactions transactions;
     private final MessageDecoder decoder;
     private final ListenerDispatcher dispatcher;
     private final Closing closing;
     private final List<Runnable> onClose = new ArrayList<>();
     private Link.Step beforeEnd = () -> {};
     private boolean endsWithReset;
+    private volatile MessageListener lentListener;
     private volatile boolean closed;
 
-    SessionCore(ConnectionCore connection, SessionParts parts) {
+    /** @param forBranches whether the session works for branches of distributed transactions when it is told to */
+    SessionCore(ConnectionCore connection, AckMode mode, boolean forBranches) {
         this.connection = connection;
-        this.parts = parts;
-        binding = parts.binding();
-        link = binding.link();
+        this.forBranches = forBranches;
         options = connection.options();
-        acknowledger = parts.inbox().acknowledger();
+        name = connection.nextSessionName();
+        inboxes = new SessionInboxes(mode, new Expiry(options.discardExpired(), connection.clock()));
+        feed = new ListenerFeed(inboxes);
+        shards = new SessionShards(connection.shards(), shard -> new SessionParts(this, shard, forBranches));
+        shards.onAdded(parts -> parts.lent().setListener(lentListener));
+        completions = new CompletionQueue(name + "-completions", patience(), this::destinationMayBeGone);
+        sender = new RoutingSender(connection, shards, completions);
+        transactions = new SessionTransactions(this);
         decoder = new MessageDecoder(connection.trust(), this::acknowledge);
-        dispatcher = new ListenerDispatcher(this, parts.feed(), parts.name());
+        dispatcher = new ListenerDispatcher(this, feed, name);
         closing = new Closing(connection.clock());
-        watchAcknowledgements(binding.transport());
     }
 
-    private void watchAcknowledgements(Transport on) {
-        if (acknowledger.isAutomatic()) on.outbound().flusher().watch(acknowledger);
+    private CompletionQueue.Patience patience() {
+        int restoreMillis = connection.link().failsOver() ? options.failoverTimeoutMillis() : 0;
+        BooleanSupplier isRestoring = () ->
+                shards.all().stream().anyMatch(parts -> parts.shard().link().needsTransport());
+        return new CompletionQueue.Patience(
+                options.sendTimeoutMillis(), restoreMillis, isRestoring, connection.clock());
+    }
+
+    private void destinationMayBeGone() {
+        for (SessionParts parts : shards.all()) parts.shard().destinations().mayBeGone();
     }
 
     ConnectionCore connection() {
         return connection;
     }
 
+    /** Names the session's threads. */
+    String name() {
+        return name;
+    }
+
+    AckMode mode() {
+        return inboxes.mode();
+    }
+
+    boolean isTransacted() {
+        return mode() instanceof AckMode.ByTransaction;
+    }
+
+    boolean isForBranches() {
+        return forBranches;
+    }
+
+    SessionShards shards() {
+        return shards;
+    }
+
+    /** The parts of the shard that was used first; with one shard, all there are. */
     SessionParts parts() {
-        return parts;
+        return shards.all().get(0);
+    }
+
+    SessionInboxes inboxes() {
+        return inboxes;
+    }
+
+    ListenerFeed feed() {
+        return feed;
+    }
+
+    CompletionQueue completions() {
+        return completions;
+    }
+
+    RoutingSender sender() {
+        return sender;
+    }
+
+    SessionConsumers consumers() {
+        return consumers;
+    }
+
+    SessionTransactions transactions() {
+        return transactions;
+    }
+
+    /** The listener for messages that connection consumers lend to the session. */
+    MessageListener lentListener() {
+        return lentListener;
+    }
+
+    void setLentListener(MessageListener listener) throws JMSException {
+        shards.exclusively(() -> {
+            lentListener = listener;
+            for (SessionParts parts : shards.all()) parts.lent().setListener(listener);
+            return null;
+        });
     }
 
     ListenerDispatcher dispatcher() {
         return dispatcher;
     }
 
+    /** The transport of {@link #parts}. */
     Transport transport() {
-        return binding.transport();
+        return parts().binding().transport();
+    }
+
+    /** Ends the session's transports, so that the brokers take all of its messages back. */
+    void failTransports(Exception cause) {
+        for (SessionParts parts : shards.all()) parts.binding().transport().fail(cause);
     }
 
     @Override
@@ -96,7 +185,7 @@ final class SessionCore implements BranchSession {
 
     /** Whether the application wants this machine's clock to decide that the message has expired. */
     boolean isExpired(Delivered delivered) {
-        return parts.expiry().isOver(delivered);
+        return inboxes.expiry().isOver(delivered);
     }
 
     LarchMessage decode(ConsumerInbox consumer, Delivered delivered) {
@@ -104,29 +193,34 @@ final class SessionCore implements BranchSession {
         Trail trail = delivered.trail();
         // for a wildcard subscriber, the trail names the topic that the message was sent to
         if (trail != null && from.kind().isTopic()) from = LarchDestination.of(trail.originKind(), trail.originName());
-        LarchMessage message = decode(from, delivered);
+        LarchMessage message = decode(from, delivered, consumer.session().transport());
         message.deliveredAs(consumer, consumer.handedAfter(), delivered.sequence());
         return message;
     }
 
-    LarchMessage decode(LarchDestination destination, Delivered raw) {
+    LarchMessage decode(LarchDestination destination, Delivered raw, Transport from) {
         return decoder.decode(
                 destination,
                 raw.frame(),
                 raw.at(),
                 raw.size(),
-                binding.transport().welcome().maxMessageBytes(),
+                from.welcome().maxMessageBytes(),
                 Delivery.of(raw.redelivered(), raw.deliveryCount(), raw.trail(), raw.details()));
     }
 
     /** Acknowledges what the session has received, if its mode is CLIENT_ACKNOWLEDGE; otherwise does nothing. */
     void acknowledge() throws JMSException {
         checkOpen();
-        if (!(parts.mode() instanceof AckMode.ByApplication)) return;
-        checkUnitNotLost();
-        Transport on = binding.transport();
-        boolean confirmed =
-                link.unlessLost(on, () -> acknowledger.acknowledgeDelivered(options.requestTimeoutMillis()));
+        if (mode() instanceof AckMode.ByApplication) shards.forEach(this::acknowledge);
+    }
+
+    private void acknowledge(SessionParts parts) throws JMSException {
+        checkUnitNotLost(parts);
+        Transport on = parts.binding().transport();
+        boolean confirmed = parts.shard()
+                .link()
+                .unlessLost(
+                        on, () -> parts.inbox().acknowledger().acknowledgeDelivered(options.requestTimeoutMillis()));
         if (!confirmed) {
             throw JmsErrors.failed(
                     ClientError.OUTCOME_UNKNOWN,
@@ -134,31 +228,34 @@ final class SessionCore implements BranchSession {
                             + " received are redelivered, with JMSRedelivered",
                     on.end());
         }
-        checkUnitNotLost(); // or else there was nothing left to acknowledge
+        checkUnitNotLost(parts); // or else there was nothing left to acknowledge
     }
 
-    private void checkUnitNotLost() throws JMSException {
+    private void checkUnitNotLost(SessionParts parts) throws JMSException {
         if (!parts.inbox().takeUnitLost()) return;
         parts.redelivery().returnAll(); // also what was received since, or the next call would acknowledge it
         throw JmsErrors.failed(
                 ClientError.CONNECTION_LOST,
-                "the connection was lost after these messages were received; they are not acknowledged, and"
+                (shards.all().size() == 1
+                                ? "the connection was lost after these"
+                                : "shard '" + parts.shard().name() + "' was lost after its")
+                        + " messages were received; they are not acknowledged, and"
                         + " are redelivered, with JMSRedelivered");
     }
 
     /** Gives back the message of a listener that has failed. It is delivered again if the mode is an automatic one. */
     void listenerFailed(ConsumerInbox consumer, Throwable thrown) throws JMSException {
-        parts.feed().listenerFailed(consumer, thrown);
-        if (!acknowledger.isAutomatic()) return;
-        parts.feed().refuseCurrent(consumer);
-        parts.redelivery().returnAll();
+        feed.listenerFailed(consumer, thrown);
+        if (!consumer.session().acknowledger().isAutomatic()) return;
+        feed.refuseCurrent(consumer);
+        shards.of(consumer).redelivery().returnAll();
     }
 
     /** Deletes a durable subscription. The broker gets the session's acknowledgements first. */
     void unsubscribe(String subscription) throws JMSException {
-        acknowledger.flush();
+        shards.forEach(parts -> parts.inbox().acknowledger().flush());
         boolean[] asked = new boolean[1];
-        link.repeat(on -> {
+        connection.shards().connected(Routes.MAIN).link().repeat(on -> {
             boolean wasAsked = asked[0];
             asked[0] = true;
             Frames.Reply reply = on.call(options.requestTimeoutMillis(), (id, out) -> {
@@ -176,23 +273,39 @@ final class SessionCore implements BranchSession {
 
     void commit() throws JMSException {
         awaitCompletions();
-        parts.transaction().commitOrRollBack(this::rollback);
+        transactions.commit();
     }
 
     void rollback() throws JMSException {
         awaitCompletions();
-        parts.transaction().rollback(options.requestTimeoutMillis());
-        parts.redelivery().returnAll();
+        transactions.rollback();
+    }
+
+    /** Gives back everything that is not acknowledged. */
+    void returnAll() throws JMSException {
+        shards.forEach(parts -> parts.redelivery().returnAll());
     }
 
     @Override
     public void giveBack(Link.Step alsoGivesBack) throws JMSException {
-        parts.redelivery().returnAll(alsoGivesBack);
+        Link.Step nested = alsoGivesBack; // runs while no shard delivers
+        for (SessionParts parts : shards.all()) {
+            Link.Step inner = nested;
+            nested = () -> parts.redelivery().returnAll(inner);
+        }
+        nested.run();
     }
 
     @Override
     public <T> T exclusively(MessageSender.Exclusive<T> work) throws JMSException {
-        return parts.sender().exclusively(work);
+        return shards.exclusively(() -> {
+            MessageSender.Exclusive<T> nested = work;
+            for (SessionParts parts : shards.all()) {
+                MessageSender.Exclusive<T> inner = nested;
+                nested = () -> parts.sender().exclusively(inner);
+            }
+            return nested.run();
+        });
     }
 
     @Override
@@ -201,7 +314,7 @@ final class SessionCore implements BranchSession {
     }
 
     private void awaitCompletions(int timeoutMillis) {
-        if (parts.completions().awaitAll(timeoutMillis)) return;
+        if (completions.awaitAll(timeoutMillis)) return;
         LOG.warn("LMQ617 Completion listeners still run after {} ms (closeTimeout)", options.closeTimeoutMillis());
     }
 
@@ -213,7 +326,8 @@ final class SessionCore implements BranchSession {
     /** @throws jakarta.jms.IllegalStateException inside a listener, and while the session works for a branch */
     void checkMayReset() throws JMSException {
         checkMayClose("resetting the session");
-        if (parts.branchWork() == null || !parts.branchWork().isWorking()) return;
+        if (!forBranches
+                || shards.all().stream().noneMatch(parts -> parts.branchWork().isWorking())) return;
         throw JmsErrors.illegalState(
                 "a connection cannot be reset while one of its sessions is associated with an XA branch; end"
                         + " the branch first");
@@ -229,14 +343,14 @@ final class SessionCore implements BranchSession {
         Ending ending = new Ending()
                 .step(this::awaitCompletions)
                 .step(beforeEnd::run)
-                .step(parts.consumers()::closeAll)
-                .step(() -> parts.inbox().setAbandoned(false))
-                .step(() -> parts.browsers().closeOpen(connection.closeTime()))
-                .step(() -> parts.lent().setListener(null))
+                .step(consumers::closeAll)
+                .step(() -> shards.forEach(parts -> parts.inbox().setAbandoned(false)))
+                .step(() -> shards.forEach(parts -> parts.browsers().closeOpen(connection.closeTime())))
+                .step(() -> setLentListener(null))
                 .step(() -> dispatcher.rest(options.closeTimeoutMillis()))
-                .step(parts.completions()::rest);
-        if (parts.transaction() != null) ending.step(this::rollback);
-        else ending.step(parts.redelivery()::returnAll);
+                .step(completions::rest);
+        if (isTransacted()) ending.step(this::rollback);
+        else ending.step(this::returnAll);
         ending.end();
     }
 
@@ -244,13 +358,13 @@ final class SessionCore implements BranchSession {
 
     /** @throws jakarta.jms.IllegalStateException in a thread that calls completion listeners (specification 7.3.9) */
     void checkNotInCompletionListener(String what) throws JMSException {
-        if (parts.completions().isCallbackThread())
+        if (completions.isCallbackThread())
             throw JmsErrors.illegalState(what + " must not be called from a completion listener of this session");
     }
 
     /** Whether the calling thread is inside a listener of this session, for which closing would wait. */
     boolean isInCallback() {
-        return parts.completions().isCallbackThread() || parts.feed().isInListener();
+        return completions.isCallbackThread() || feed.isInListener();
     }
 
     /** @throws jakarta.jms.IllegalStateException inside a listener of this session (specification 6.1.7, 8.7) */
@@ -265,8 +379,8 @@ final class SessionCore implements BranchSession {
 
     /** Starts the hand-over of messages. */
     void start() throws JMSException {
-        parts.inbox().setRunning(true);
-        parts.consumers().grantAll();
+        inboxes.setRunning(true);
+        shards.forEach(parts -> parts.shard().betweenRestores(parts.consumers()::grantAll));
     }
 
     /** Waits, after a stop, until no listener runs. */
@@ -275,36 +389,17 @@ final class SessionCore implements BranchSession {
     }
 
     private void awaitListener(int timeoutMillis) {
-        if (parts.feed().awaitListener(null, timeoutMillis)) return;
+        if (feed.awaitListener(null, timeoutMillis)) return;
         LOG.warn("LMQ616 A message listener has not returned after {} ms (closeTimeout)", options.closeTimeoutMillis());
-    }
-
-    /** Makes everything under way void if the session's transport is lost; the connection will be restored. */
-    void detach() {
-        parts.inbox().detachIfLost();
-    }
-
-    /**
-     * Continues over a new transport: makes the consumers again, and sends again what was not answered.
-     *
-     * @throws JMSException when that transport is lost, too
-     */
-    void restore(Transport to) throws JMSException {
-        parts.inbox().detach();
-        parts.inbox().attach(to);
-        watchAcknowledgements(to);
-        List<ConsumerInbox> consumers = parts.consumers().makeAgain(to);
-        parts.sender().restore();
-        parts.consumers().grantAgain(to, consumers);
     }
 
     /**
      * Ends the session's work with its connection. Receivers get no message if that is being closed, else an exception.
      */
     void over(JMSException why, boolean isClosing) {
-        if (isClosing) parts.inbox().close();
-        else parts.inbox().fail(why);
-        parts.sender().over();
+        if (isClosing) inboxes.close();
+        else inboxes.fail(why);
+        for (SessionParts parts : shards.all()) parts.sender().over();
     }
 
     // Closing.
@@ -340,15 +435,14 @@ final class SessionCore implements BranchSession {
         }
         Ending ending = new Ending()
                 .step(() -> awaitCompletions(time.forApplicationMillis()))
-                .step(parts.inbox()::close)
+                .step(inboxes::close)
                 .step(() -> awaitListener(time.forApplicationMillis()))
+                .step(() -> sender.finishRerouting(time.forApplicationMillis()))
                 .step(this::markClosed)
-                .step(() -> endAtBroker(time))
-                .step(parts.consumers()::forgetAll)
-                .step(() -> binding.transport().outbound().flusher().unwatch(acknowledger))
-                .step(parts.sender()::over)
-                .step(parts.completions()::close)
-                .step(parts.sender()::close);
+                .step(this::runBeforeEnd)
+                .step(() -> shards.forEach(parts -> parts.endAtBroker(time)))
+                .step(() -> shards.forEach(SessionParts::release))
+                .step(completions::close);
         for (Runnable action : closeActions()) ending.step(action::run);
         ending.step(closing::end).end();
     }
@@ -362,35 +456,12 @@ final class SessionCore implements BranchSession {
     /** From here on, a connection that is being restored makes nothing again for the session. */
     private void markClosed() {
         closed = true;
-        parts.consumers().markClosed();
+        shards.close();
+        consumers.markClosed();
+        for (SessionParts parts : shards.all()) parts.inbox().closeConsumers();
     }
 
-    private void endAtBroker(CloseTime time) throws JMSException {
-        Transport on =
-                binding.transport(); // read after markClosed: a new transport has the consumers, or will not get them
-        if (on.end() == null && link.unlessLost(on, () -> endOn(on, time))) return;
-        parts.browsers().close(time);
-        checkNothingInDoubt();
-    }
-
-    private void endOn(Transport on, CloseTime time) throws JMSException {
-        Ending ending =
-                new Ending().step(beforeEnd::run).step(() -> parts.browsers().close(time));
-        if (parts.transaction() != null) ending.step(() -> parts.transaction().rollback(time.forBrokerMillis()));
-        ending.step(acknowledger::flush)
-                .step(parts.redelivery()::returnDelivered)
-                .step(() -> parts.consumers().endAll(on, time))
-                .end();
-    }
-
-    /** @throws JMSException when messages that were consumed automatically may be delivered again */
-    private void checkNothingInDoubt() throws JMSException {
-        long inDoubt = acknowledger.unconfirmed();
-        if (inDoubt == 0) return;
-        throw JmsErrors.failed(
-                ClientError.OUTCOME_UNKNOWN,
-                "the session is closed, but its connection was lost before the broker had confirmed the"
-                        + " acknowledgement of the last " + inDoubt
-                        + " messages; those whose acknowledgement it has not received are redelivered, with JMSRedelivered");
+    private void runBeforeEnd() throws JMSException {
+        if (connection.shards().isAnyConnected()) beforeEnd.run();
     }
 }

@@ -1,9 +1,9 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.receive.GroupClaimer;
 import org.larchmq.jms.internal.receive.Redelivery;
@@ -69,7 +69,7 @@ public final class BranchWork implements TransactedSends {
     }
 
     @Override
-    public void add(LarchDestination destination, int handle, int epoch, ByteWriter message) throws JMSException {
+    public void add(SendTarget destination, int handle, int epoch, ByteWriter message) throws JMSException {
         messages.add(destination, handle, epoch, message);
     }
 

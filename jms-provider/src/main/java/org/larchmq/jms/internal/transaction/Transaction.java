@@ -2,12 +2,12 @@ package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
 import jakarta.jms.TransactionRolledBackException;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.ProducerIdentity;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
 import org.larchmq.jms.internal.receive.UnitOfWork;
@@ -59,7 +59,7 @@ public final class Transaction implements TransactedSends {
     }
 
     @Override
-    public void add(LarchDestination destination, int handle, int epoch, ByteWriter message) throws JMSException {
+    public void add(SendTarget destination, int handle, int epoch, ByteWriter message) throws JMSException {
         messages.add(destination, handle, epoch, message);
     }
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.compression.CompressionChoice;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -14,6 +13,7 @@ import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.BrokerDestinations;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.ProducerIdentity;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.PendingSend;
 import org.larchmq.jms.internal.net.SendKind;
 import org.larchmq.jms.internal.net.Transport;
@@ -99,7 +99,7 @@ public final class TransactionMessages {
     }
 
     /** Adds an encoded message. @param epoch in which the handle is valid */
-    void add(LarchDestination destination, int handle, int epoch, ByteWriter message) throws JMSException {
+    void add(SendTarget destination, int handle, int epoch, ByteWriter message) throws JMSException {
         checkNotRefused();
         if (message.size() > Protocol.LARGE_MESSAGE_BYTES) {
             stageLarge(destination, handle, message);
@@ -120,7 +120,7 @@ public final class TransactionMessages {
     }
 
     /** Stages a large message at once, after the messages before it. */
-    private void stageLarge(LarchDestination destination, int handle, ByteWriter message) throws JMSException {
+    private void stageLarge(SendTarget destination, int handle, ByteWriter message) throws JMSException {
         stage();
         Binding.Route route = binding.usable();
         if (isStagedElsewhere(route)) return;

@@ -7,11 +7,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.compression.CompressionChoice;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.BrokerDestinations;
+import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -27,7 +27,7 @@ final class UnsentMessages {
     private final BrokerDestinations destinations;
     private final CompressionChoice compression;
     private final ByteWriter messages = new ByteWriter(4096);
-    private final List<LarchDestination> targets = new ArrayList<>();
+    private final List<SendTarget> targets = new ArrayList<>();
     private int handlesValidIn;
 
     UnsentMessages(BrokerDestinations destinations, CompressionChoice compression) {
@@ -41,7 +41,7 @@ final class UnsentMessages {
     }
 
     /** @param epoch in which the handle is valid */
-    void add(LarchDestination destination, int handle, int epoch, ByteWriter message) {
+    void add(SendTarget destination, int handle, int epoch, ByteWriter message) {
         if (targets.isEmpty()) handlesValidIn = epoch;
         targets.add(destination);
         messages.putInt(handle).putInt(message.size()).putBytes(message.array(), 0, message.size());
@@ -80,7 +80,7 @@ final class UnsentMessages {
     void resolveHandles(Binding.Route route) throws JMSException {
         if (targets.isEmpty() || handlesValidIn == route.epoch()) return;
         ByteReader in = new ByteReader(messages.toByteBuffer());
-        for (LarchDestination destination : targets) {
+        for (SendTarget destination : targets) {
             messages.patchInt(in.position(), destinations.handle(destination));
             in.getInt();
             in.skip(in.getSize());
@@ -93,8 +93,8 @@ final class UnsentMessages {
      * under another handle.
      */
     void renewTemporaries(Transport on) {
-        Set<LarchDestination> temporaries = new HashSet<>();
-        for (LarchDestination destination : targets) {
+        Set<SendTarget> temporaries = new HashSet<>();
+        for (SendTarget destination : targets) {
             if (destination.kind().isTemporary()) temporaries.add(destination);
         }
         if (!temporaries.isEmpty()) renewHandles(on, temporaries);
@@ -105,11 +105,11 @@ final class UnsentMessages {
         return renewHandles(on, Set.copyOf(targets));
     }
 
-    private boolean renewHandles(Transport on, Set<LarchDestination> some) {
-        Map<LarchDestination, Integer> now = renewed(on, some);
+    private boolean renewHandles(Transport on, Set<SendTarget> some) {
+        Map<SendTarget, Integer> now = renewed(on, some);
         boolean changed = false;
         ByteReader in = new ByteReader(messages.toByteBuffer());
-        for (LarchDestination destination : targets) {
+        for (SendTarget destination : targets) {
             int at = in.position();
             int before = in.getInt();
             int handle = now.getOrDefault(destination, before);
@@ -123,7 +123,7 @@ final class UnsentMessages {
     /**
      * Returns the present handles. Those of destinations that are gone are missing, and all if the transport is lost.
      */
-    Map<LarchDestination, Integer> renewed(Transport on, Set<LarchDestination> some) {
+    Map<SendTarget, Integer> renewed(Transport on, Set<SendTarget> some) {
         try {
             return destinations.renewed(on, some);
         } catch (JMSException e) {

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.checker.waiting.Await;
 import org.larchmq.jms.internal.half.Halves;
 import org.larchmq.jms.internal.half.Knowledge;
-import org.larchmq.jms.internal.message.ExtensionProperties;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
@@ -256,7 +255,7 @@ class ClosingTest {
         broker.expect(FrameType.CREDIT);
         connection.createSession(); // waits until the connection is restored
 
-        session.core().detach(); // as a thread does that noticed the loss and was held up
+        session.core().parts().inbox().detachIfLost(); // as a thread does that noticed the loss and was held up
         broker.deliver(1, 1, 1, Encoded.text("a"));
 
         assertThat(consumer.receive(10_000)).isNotNull();
@@ -356,8 +355,7 @@ class ClosingTest {
     void nothingIsAskedAfterTheGoodBye() throws Exception {
         broker.leavesUnanswered(FrameType.CLOSE);
         Session session = open(broker.uri("").replace("closeTimeout=5s", "closeTimeout=1s"), Session.AUTO_ACKNOWLEDGE);
-        Object access = session.createMessage().getObjectProperty(ExtensionProperties.SESSION);
-        Halves halves = ((ExtensionAccess) access).halves().halves();
+        Halves halves = ((LarchConnection) connection).core().shards().home().halves();
         Thread closer = new Thread(() -> {
             try {
                 connection.close();

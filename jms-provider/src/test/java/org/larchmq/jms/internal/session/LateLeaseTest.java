@@ -50,7 +50,10 @@ class LateLeaseTest {
             life.begin();
             try (LarchConnection connection = new LarchConnection(uri, life)) {
                 LarchSession session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
-                ConsumerInbox consumer = ((LarchConsumer) session.createConsumer(session.createQueue("q"))).inbox();
+                ConsumerInbox consumer = ((LarchConsumer) session.createConsumer(session.createQueue("q")))
+                        .partitions()
+                        .all()
+                        .get(0);
                 connection.start();
                 broker.deliver(1, 1, 1, Encoded.text("a"));
                 session.createTemporaryQueue(); // answered after the delivery

@@ -267,8 +267,13 @@ class ThrowingApplicationTest {
         ConnectionConsumer consumer = connection.createConnectionConsumer(open.createQueue("q"), null, () -> null, 1);
         connection.start();
         broker.expect(FrameType.CREDIT);
-        ConsumerInbox inbox = ((LarchConnectionConsumer) consumer).inbox();
-        ((LarchConnection) connection).core().consumerEnded(inbox, ErrorCode.INVALID_DESTINATION, "deleted");
+        ConsumerInbox inbox =
+                ((LarchConnectionConsumer) consumer).partitions().all().get(0);
+        ((LarchConnection) connection)
+                .core()
+                .shards()
+                .home()
+                .consumerEnded(inbox, ErrorCode.INVALID_DESTINATION, "deleted");
 
         assertThat(told.poll(10, TimeUnit.SECONDS)).hasMessageContaining("deleted");
     }

@@ -1,0 +1,315 @@
+package org.larchmq.jms.internal.session;
+
+import jakarta.jms.JMSException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.destination.LarchDestination;
+import org.larchmq.jms.error.ClientError;
+import org.larchmq.jms.internal.closing.CloseTime;
+import org.larchmq.jms.internal.closing.Ending;
+import org.larchmq.jms.internal.compression.CompressionChoice;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.half.HalfListeners;
+import org.larchmq.jms.internal.half.Halves;
+import org.larchmq.jms.internal.link.BrokerDestinations;
+import org.larchmq.jms.internal.link.Dialer;
+import org.larchmq.jms.internal.link.Link;
+import org.larchmq.jms.internal.link.Reconnector;
+import org.larchmq.jms.internal.net.DeliveryBatch;
+import org.larchmq.jms.internal.net.Redirected;
+import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.jms.internal.net.TransportEvents;
+import org.larchmq.jms.internal.options.LarchUri;
+import org.larchmq.jms.internal.receive.ConsumerInbox;
+import org.larchmq.jms.internal.receive.Deliveries;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
+import org.larchmq.wire.ClientIdentity;
+import org.larchmq.wire.ClusterView;
+import org.larchmq.wire.Frames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection's state on one shard: its link, handles and consumers, and the parts of its sessions that use the shard. Moves
+ * them to each new transport, independently of the other shards. Thread-safe.
+ */
+@NullMarked
+final class ShardConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionLife.class);
+
+    private final ConnectionCore connection;
+    private final Dialer dialer;
+    private final Link link;
+    private final Reconnector reconnector;
+    private final BrokerDestinations destinations;
+    private final HalfListeners halfListeners;
+    private final Deliveries deliveries = new Deliveries();
+    private final Set<SessionParts> sessions = ConcurrentHashMap.newKeySet();
+    /** Held while a new transport is being set up. */
+    private final ReentrantLock restoring = new ReentrantLock();
+
+    private volatile String name;
+
+    /** @param name empty for whichever shard the URL reaches */
+    ShardConnection(ConnectionCore connection, String name, LarchUri uri, Dialer dialer, Link link) {
+        this.connection = connection;
+        this.name = name;
+        this.dialer = dialer;
+        this.link = link;
+        reconnector = new Reconnector(
+                uri, name.isEmpty() ? uri.brokers() : List.of(), this::connect, this::restore, link.clock());
+        destinations = new BrokerDestinations(link, uri.options().requestTimeoutMillis());
+        halfListeners = new HalfListeners(
+                new Halves(link, destinations, uri.options()), connection.halfGroups(), connection.trust());
+    }
+
+    String name() {
+        return name;
+    }
+
+    Link link() {
+        return link;
+    }
+
+    ClientIdentity identity() {
+        return dialer.identity();
+    }
+
+    BrokerDestinations destinations() {
+        return destinations;
+    }
+
+    Halves halves() {
+        return halfListeners.halves();
+    }
+
+    HalfListeners halfListeners() {
+        return halfListeners;
+    }
+
+    Deliveries deliveries() {
+        return deliveries;
+    }
+
+    boolean isRemoved() {
+        return !connection.shards().routes().shardNames().contains(name);
+    }
+
+    /** Makes the first transport in the calling thread, so that a refused login is thrown. */
+    void connectNow() throws JMSException {
+        Transport first = reconnector.first();
+        name = first.shard();
+        link.replace(first);
+        connection.shards().established(this);
+        JMSException end = first.end();
+        if (end != null) lost(first, end); // its events came before the link knew it
+    }
+
+    /** Connects in the background, unless the link is usable or that is under way. */
+    void dial() {
+        if (link.needsTransport()) reconnector.start(link, connection::giveUp);
+    }
+
+    private Transport connect(LarchUri.Address broker) throws JMSException {
+        String clientId = connection.clientId().value();
+        Events events = new Events();
+        Transport made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
+        connection.shards().learnFrom(made);
+        if (!name.isEmpty() && !name.equals(made.shard())) {
+            made.close();
+            throw JmsErrors.failed(
+                    ClientError.CONNECT,
+                    "the broker at " + made.peer() + " belongs to shard '" + made.shard() + "', not '" + name + "'");
+        }
+        CompressionChoice compression = connection.compression();
+        if (!compression.isTaken(made.welcome().compressions())) {
+            LOG.warn(
+                    "LMQ605 The broker at {} does not accept messages compressed with {}; they are sent uncompressed",
+                    made.peer(),
+                    compression.algorithm().text());
+        }
+        events.transport = made;
+        made.start();
+        return made;
+    }
+
+    /** Adopts the shard's addresses, or stops reconnecting if the shard was removed. Does not block. */
+    void follow(Routes routes) {
+        routes.shard(name).ifPresent(own -> reconnector.follow(routes, own));
+        if (!routes.shardNames().contains(name)) {
+            link.suspend(JmsErrors.refused(ErrorCode.STALE_ROUTE, "shard '" + name + "' was removed from the cluster"));
+        } else if (routes.isSharded()) {
+            link.leadsTo(name);
+        }
+    }
+
+    private void lost(Transport transport, JMSException why) {
+        if (connection.isClosed() || !transport.equals(link.transport())) return;
+        if (!connection.shards().survivesLossOf(this)) {
+            connection.giveUp(why);
+            return;
+        }
+        if (link.isSuspended()) LOG.debug("Disconnected from shard {}", name, why);
+        else if (why instanceof Redirected) LOG.info("{}; redirecting the connection", why.getMessage());
+        else LOG.warn("LMQ602 {}; reconnecting", why.getMessage());
+        for (SessionParts session : sessions) session.inbox().detachIfLost();
+        dial();
+        connection.shards().keepInformed();
+    }
+
+    /** Moves everything to a new transport, or throws; then the next transport is tried. */
+    private void restore(Transport to) throws JMSException {
+        boolean isFirst = link.transport() == null;
+        betweenRestores(() -> {
+            for (SessionParts session : sessions) session.inbox().detachIfLost();
+            destinations.restore(to);
+            halfListeners.restore(to);
+            for (SessionParts session : sessions) session.restore(to);
+            link.replace(to);
+        });
+        if (!isFirst) LOG.info("Reconnected to the broker at {}", to.peer());
+        connection.shards().established(this);
+    }
+
+    /** Runs a step while no transport is half set up. */
+    void betweenRestores(Link.Step step) throws JMSException {
+        restoring.lock();
+        try {
+            step.run();
+        } finally {
+            restoring.unlock();
+        }
+    }
+
+    /** Tells the shard something that every later transport repeats by itself. Does nothing while the shard is down. */
+    void ifConnected(TransportStep step) throws JMSException {
+        betweenRestores(() -> {
+            Transport on = link.transport();
+            if (on != null) link.unlessLost(on, () -> step.run(on));
+        });
+    }
+
+    /** Work on one transport. */
+    interface TransportStep {
+        void run(Transport on) throws JMSException;
+    }
+
+    /** Takes the parts of a session along from now on. */
+    void add(SessionParts session) throws JMSException {
+        betweenRestores(() -> {
+            sessions.add(session);
+            Transport on = link.transport();
+            if (!on.equals(session.binding().transport())) link.unlessLost(on, () -> session.restore(on));
+        });
+    }
+
+    void remove(SessionParts session) {
+        sessions.remove(session);
+    }
+
+    /** Handles a consumer that the broker has ended, or does not make again after a loss. Does not block. */
+    void consumerEnded(ConsumerInbox consumer, ErrorCode code, String text) {
+        deliveries.remove(consumer);
+        if (code == ErrorCode.STALE_ROUTE || !hasPartitionOf(consumer.destination())) {
+            consumer.session().retire(consumer);
+        } else {
+            JMSException why = JmsErrors.refused(
+                    code, "the broker has closed a consumer of " + consumer.destination() + ": " + text);
+            consumer.session().fail(consumer, why);
+            if (consumer.partitions() != null) connection.failConsumer(consumer.partitions(), why);
+        }
+        connection.follower().wake();
+    }
+
+    private boolean hasPartitionOf(LarchDestination destination) {
+        if (destination.kind().isTemporary()) return true;
+        return connection
+                .shards()
+                .routes()
+                .readers(destination.kind(), destination.name())
+                .contains(name);
+    }
+
+    /** Whether messages for this connection are lost with the transport, unless it fails over. */
+    boolean hasVolatileState() {
+        return !destinations.ownTemporaries().isEmpty()
+                || deliveries.nonDurableTopics().stream().anyMatch(this::hasPartitionOf);
+    }
+
+    /** Fails the calls that wait for this shard, because the connection is closing or has ended. */
+    void stopRestoring() {
+        link.suspend(JmsErrors.closed("connection"));
+        reconnector.stop();
+    }
+
+    void close(CloseTime time) {
+        new Ending()
+                .step(() -> {
+                    if (!link.isDown()) link.transport().sayGoodBye(time.forBrokerMillis());
+                })
+                .step(() -> link.end(JmsErrors.closed("connection")))
+                .step(() -> {
+                    if (link.transport() != null) link.transport().close();
+                })
+                .step(reconnector::stop)
+                .quietly(e -> LOG.debug("The transport was not closed cleanly", e));
+    }
+
+    /** The events of one transport. Those of a replaced one have no effect. */
+    private final class Events implements TransportEvents {
+        private volatile @Nullable Transport transport; // set before anything is read
+
+        @Override
+        public void delivered(DeliveryBatch batch) {
+            deliveries.delivered(batch, transport);
+        }
+
+        @Override
+        public void recalled(int consumerId) {
+            deliveries.recalled(consumerId, transport);
+        }
+
+        @Override
+        public void consumerEnded(int consumerId, ErrorCode code, String why) {
+            ConsumerInbox consumer = deliveries.find(consumerId);
+            if (consumer == null) return;
+            ShardConnection.this.consumerEnded(consumer, code, why);
+            Objects.requireNonNull(transport)
+                    .outbound()
+                    .appendUrgent(new Frames.CloseConsumer(0, consumerId, consumer.lastSeen())::encode);
+        }
+
+        @Override
+        public void askedAboutHalf(ByteBuffer question) {
+            halfListeners.asked(question);
+        }
+
+        @Override
+        public void clusterChanged(ClusterView cluster) {
+            reconnector.clusterChanged(cluster);
+        }
+
+        @Override
+        public void routesChanged(Routes routes) {
+            connection.shards().update(routes);
+        }
+
+        @Override
+        public void leaseRenewed() {
+            for (SessionParts session : sessions) session.inbox().leaseRenewed();
+        }
+
+        @Override
+        public void lost(JMSException why) {
+            Transport ended = transport;
+            if (ended != null) ShardConnection.this.lost(ended, why);
+        }
+    }
+}
