@@ -34,7 +34,7 @@ class CommandLineTest {
         assertThat(run("perf", "--size", "4")).isEqualTo(2);
         assertThat(err.toString()).contains("--size must be at least 16");
         assertThat(run("perf", "--duration", "soon")).isEqualTo(2);
-        assertThat(err.toString()).contains("500ms, 10s, 2m or 1h");
+        assertThat(err.toString()).contains("must be a duration such as 100ms (ms, s, min, h or d)");
     }
 
     @Test
