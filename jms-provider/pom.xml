@@ -28,6 +28,7 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-checker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <!-- a transaction manager -->

@@ -30,6 +30,7 @@
     </dependency>
     <!-- for our own conformance suite, which is in the tests -->
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-embedded</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>test</scope></dependency>
     <!-- what applications put between themselves and a provider -->
     <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
