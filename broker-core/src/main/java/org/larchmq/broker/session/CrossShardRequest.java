@@ -20,7 +20,7 @@ public sealed interface CrossShardRequest {
     record Prepare(CrossShardId id, Work work) implements CrossShardRequest {}
 
     /**
-     * Commits the transaction, with the coordinator's own work. Answered with {@link Answer.PreparedParts}; a refusal aborts it.
+     * Commits the transaction, with the coordinator's own work. Answered with {@link Answer.PreparedParts}; after a refusal it stays open.
      *
      * @param namedBy the producer that may ask for the {@link BrokerSession#outcome} of its {@link LocalWork}
      */

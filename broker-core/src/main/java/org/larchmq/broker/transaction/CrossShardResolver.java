@@ -104,13 +104,21 @@ final class CrossShardResolver {
     }
 
     private void sendDecisions(Participant to, List<UUID> ids) {
-        call(to.shard(), new ByteWriter(64).putByte(COMMIT).putByte(to.part().code()), ids, committed -> {
+        Consumer<List<UUID>> confirm = committed -> {
             committing.remove(to);
             if (!committed.isEmpty())
                 shard.journal().appendAccepted(new CrossShardEntry.CrossShardConfirmed(to, committed));
-        });
+        };
+        if (directory.shard(to.shard()).isEmpty()) apply(confirm, ids); // a removed shard has no parts left
+        else
+            call(
+                    to.shard(),
+                    new ByteWriter(64).putByte(COMMIT).putByte(to.part().code()),
+                    ids,
+                    confirm);
     }
 
+    /** The parts of a removed coordinator wait for an administrator: after a forced removal they may be committed. */
     private void queryCoordinators() {
         Map<String, List<UUID>> due = new LinkedHashMap<>();
         for (PreparedBranch branch : parts.inDoubt()) {
@@ -133,10 +141,6 @@ final class CrossShardResolver {
 
     /** @param then gets the ids of the reply, or none if the call failed */
     private void call(String peer, ByteWriter request, List<UUID> ids, Consumer<List<UUID>> then) {
-        if (directory.shard(peer).isEmpty()) {
-            apply(then, ids); // a removed shard had no parts or decisions left, so this would be its reply
-            return;
-        }
         CrossShardEntry.encodeIds(ids, request);
         calls.call(
                 peer,

@@ -165,7 +165,6 @@ public final class CrossShardTransactions {
                             + CrossShardParts.CLIENT_TIMEOUT_MILLIS + " ms for the decision");
             return;
         }
-        close(id.uuid());
         if (decisions.size() >= MAX_UNCONFIRMED) {
             refuse(
                     client,
@@ -180,6 +179,7 @@ public final class CrossShardTransactions {
                 requestId,
                 request.others().stream().map(Participant::shard).toList())) return;
         if (!prepareWork(session, requestId, id, request.namedBy(), request.work())) return;
+        close(id.uuid());
         boolean hasSent = hasSends(id);
         logDecision(client, request);
         parts.commit(id, Part.SENDS);

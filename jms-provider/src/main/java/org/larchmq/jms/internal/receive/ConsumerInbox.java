@@ -345,6 +345,11 @@ public final class ConsumerInbox implements ReturnNotes {
         return handedAfter;
     }
 
+    /** Whether the message that was handed over last has been requeued, because its connection was lost. */
+    boolean isLastHandedLost() {
+        return tracked && handedAfter != losses;
+    }
+
     @Override
     public void note(int afterLosses, long sequence, Note note) {
         if (tracked) session.note(this, afterLosses, sequence, note);

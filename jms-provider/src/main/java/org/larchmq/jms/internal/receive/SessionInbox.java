@@ -253,6 +253,16 @@ public final class SessionInbox implements UnitOfWork {
     // The unit of work: what the application has received and not acknowledged or committed.
 
     @Override
+    public boolean hasUnit() {
+        lock.lock();
+        try {
+            return unitLost || consumers.haveDelivered();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public boolean takeUnitLost() {
         lock.lock();
         try {
@@ -301,6 +311,7 @@ public final class SessionInbox implements UnitOfWork {
             consumption.setInBranch(isSo);
             ConsumerInbox running = ready.running();
             if (isSo && running != null) consumption.enlist(running);
+            if (isSo) unitLost = running != null && running.isLastHandedLost();
         } finally {
             lock.unlock();
         }

@@ -7,6 +7,11 @@ public interface UnitOfWork {
     /** Stands for the unit of a transaction that only sends. */
     UnitOfWork NONE = new UnitOfWork() {
         @Override
+        public boolean hasUnit() {
+            return false;
+        }
+
+        @Override
         public boolean takeUnitLost() {
             return false;
         }
@@ -21,6 +26,9 @@ public interface UnitOfWork {
             // there is nothing to forget
         }
     };
+
+    /** Whether anything was received, even if it was lost since. */
+    boolean hasUnit();
 
     /** Returns once whether the unit was lost with its transport. */
     boolean takeUnitLost();

@@ -12,8 +12,6 @@ public final class Batch implements TransactedSends {
 
     private record Encoded(SendTarget destination, int handle, int epoch, ByteWriter bytes) {}
 
-    Batch() {}
-
     @Override
     public boolean takesSends() {
         return true;

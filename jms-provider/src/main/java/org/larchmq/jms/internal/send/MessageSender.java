@@ -197,22 +197,9 @@ public final class MessageSender {
                         + "; keep large contents elsewhere and refer to them");
     }
 
-    /**
-     * Gives messages their identity and encodes them, so that they can be added to a transaction together.
-     *
-     * @throws JMSException that names the first one that cannot be sent
-     */
-    public Batch encode(List<BatchMessage> messages) throws JMSException {
-        Batch batch = new Batch();
-        for (int i = 0; i < messages.size(); i++) {
-            BatchMessage next = messages.get(i);
-            try {
-                addTo(batch, next.target(), next.message(), next.how());
-            } catch (JMSException e) {
-                throw JmsErrors.atIndex(i, e);
-            }
-        }
-        return batch;
+    /** Gives a message its identity and encodes it, so that it can be added to a transaction together with others. */
+    public void encode(BatchMessage message, Batch into) throws JMSException {
+        addTo(into, message.target(), message.message(), message.how());
     }
 
     private void addTo(TransactedSends to, SendTarget destination, Message message, SendOptions how)

@@ -22,8 +22,7 @@ public final class LarchXaSession extends LarchSession implements XAQueueSession
     LarchXaSession(SessionCore core, TemporaryOwner owner, SessionXaResource resource) {
         super(core, Domain.BOTH, owner);
         this.resource = resource;
-        core.beforeEnd(
-                resource::sessionEnds); // what was done for a branch belongs to it, whatever becomes of the session
+        core.setXaResource(resource);
     }
 
     @Override
@@ -52,7 +51,7 @@ public final class LarchXaSession extends LarchSession implements XAQueueSession
     @Override
     public boolean isEnlisted() throws JMSException {
         core().checkOpen();
-        return core().parts().branchWork().isWorking();
+        return resource.isWorking();
     }
 
     @Override

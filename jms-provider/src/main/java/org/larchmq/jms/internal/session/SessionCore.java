@@ -11,7 +11,6 @@ import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Closing;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
-import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.message.Delivery;
 import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.message.MessageDecoder;
@@ -24,8 +23,7 @@ import org.larchmq.jms.internal.receive.Expiry;
 import org.larchmq.jms.internal.receive.ListenerFeed;
 import org.larchmq.jms.internal.receive.SessionInboxes;
 import org.larchmq.jms.internal.send.CompletionQueue;
-import org.larchmq.jms.internal.send.MessageSender;
-import org.larchmq.jms.internal.transaction.BranchSession;
+import org.larchmq.jms.internal.transaction.SessionXaResource;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Trail;
 import org.larchmq.routing.Routes;
@@ -38,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * One session: holds what its shards share, ends its units of work, and closes it. The
  * API's objects ({@link LarchSession}, consumers, producers, browsers) work through it.
  */
-final class SessionCore implements BranchSession {
+final class SessionCore implements SessionXaResource.Session {
     private static final Logger LOG = LoggerFactory.getLogger(SessionCore.class);
 
     private final ConnectionCore connection;
@@ -56,7 +54,7 @@ final class SessionCore implements BranchSession {
     private final ListenerDispatcher dispatcher;
     private final Closing closing;
     private final List<Runnable> onClose = new ArrayList<>();
-    private Link.Step beforeEnd = () -> {};
+    private SessionXaResource xaResource; // null unless this is an XA session
     private boolean endsWithReset;
     private volatile MessageListener lentListener;
     private volatile boolean closed;
@@ -287,28 +285,6 @@ final class SessionCore implements BranchSession {
     }
 
     @Override
-    public void giveBack(Link.Step alsoGivesBack) throws JMSException {
-        Link.Step nested = alsoGivesBack; // runs while no shard delivers
-        for (SessionParts parts : shards.all()) {
-            Link.Step inner = nested;
-            nested = () -> parts.redelivery().returnAll(inner);
-        }
-        nested.run();
-    }
-
-    @Override
-    public <T> T exclusively(MessageSender.Exclusive<T> work) throws JMSException {
-        return shards.exclusively(() -> {
-            MessageSender.Exclusive<T> nested = work;
-            for (SessionParts parts : shards.all()) {
-                MessageSender.Exclusive<T> inner = nested;
-                nested = () -> parts.sender().exclusively(inner);
-            }
-            return nested.run();
-        });
-    }
-
-    @Override
     public void awaitCompletions() {
         awaitCompletions(options.closeTimeoutMillis());
     }
@@ -326,8 +302,7 @@ final class SessionCore implements BranchSession {
     /** @throws jakarta.jms.IllegalStateException inside a listener, and while the session works for a branch */
     void checkMayReset() throws JMSException {
         checkMayClose("resetting the session");
-        if (!forBranches
-                || shards.all().stream().noneMatch(parts -> parts.branchWork().isWorking())) return;
+        if (xaResource == null || !xaResource.isWorking()) return;
         throw JmsErrors.illegalState(
                 "a connection cannot be reset while one of its sessions is associated with an XA branch; end"
                         + " the branch first");
@@ -342,9 +317,8 @@ final class SessionCore implements BranchSession {
         checkOpen();
         Ending ending = new Ending()
                 .step(this::awaitCompletions)
-                .step(beforeEnd::run)
+                .step(this::handOverBranchWork)
                 .step(consumers::closeAll)
-                .step(() -> shards.forEach(parts -> parts.inbox().setAbandoned(false)))
                 .step(() -> shards.forEach(parts -> parts.browsers().closeOpen(connection.closeTime())))
                 .step(() -> setLentListener(null))
                 .step(() -> dispatcher.rest(options.closeTimeoutMillis()))
@@ -411,9 +385,9 @@ final class SessionCore implements BranchSession {
         }
     }
 
-    /** Sets what to do before the session ends at the broker, or is reset, while it can still hand work over. */
-    void beforeEnd(Link.Step step) {
-        beforeEnd = step;
+    /** Sets the resource that takes over the session's work for a branch when the session is closed or reset. */
+    void setXaResource(SessionXaResource resource) {
+        xaResource = resource;
     }
 
     void close() throws JMSException {
@@ -439,7 +413,7 @@ final class SessionCore implements BranchSession {
                 .step(() -> awaitListener(time.forApplicationMillis()))
                 .step(() -> sender.finishRerouting(time.forApplicationMillis()))
                 .step(this::markClosed)
-                .step(this::runBeforeEnd)
+                .step(this::handOverBranchWork)
                 .step(() -> shards.forEach(parts -> parts.endAtBroker(time)))
                 .step(() -> shards.forEach(SessionParts::release))
                 .step(completions::close);
@@ -461,7 +435,7 @@ final class SessionCore implements BranchSession {
         for (SessionParts parts : shards.all()) parts.inbox().closeConsumers();
     }
 
-    private void runBeforeEnd() throws JMSException {
-        if (connection.shards().isAnyConnected()) beforeEnd.run();
+    private void handOverBranchWork() throws JMSException {
+        if (xaResource != null) xaResource.sessionEnds();
     }
 }

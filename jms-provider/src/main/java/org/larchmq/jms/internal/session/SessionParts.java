@@ -7,6 +7,7 @@ import org.larchmq.jms.internal.closing.CloseTime;
 import org.larchmq.jms.internal.closing.Ending;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
+import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.ProducerIdentity;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.ClientOptions;
@@ -23,12 +24,16 @@ import org.larchmq.jms.internal.receive.UnitOfWork;
 import org.larchmq.jms.internal.send.MessageSender;
 import org.larchmq.jms.internal.send.TransactedSends;
 import org.larchmq.jms.internal.transaction.BatchSender;
+import org.larchmq.jms.internal.transaction.BranchSession;
 import org.larchmq.jms.internal.transaction.BranchWork;
+import org.larchmq.jms.internal.transaction.PendingCommits;
 import org.larchmq.jms.internal.transaction.Transaction;
 import org.larchmq.jms.internal.transaction.TransactionMessages;
 
 /** The mechanisms of one session on one shard, and their life on that shard's transports. */
-final class SessionParts {
+final class SessionParts implements BranchSession {
+    private final SessionCore session;
+    private final PendingCommits pendingCommits;
 
     private final ShardConnection shard;
     private final ProducerIdentity producer;
@@ -54,6 +59,8 @@ final class SessionParts {
         ConnectionCore connection = session.connection();
         ClientOptions options = connection.options();
         this.shard = shard;
+        this.session = session;
+        pendingCommits = new PendingCommits(shard.link(), options.sendTimeoutMillis());
         binding = new Binding(shard.link(), shard.link().transport());
         inbox = session.inboxes().add(binding);
         redelivery = new Redelivery(inbox, options.requestTimeoutMillis());
@@ -71,7 +78,9 @@ final class SessionParts {
                 ? new TransactionMessages(
                         binding, shard.destinations(), producer, connection::nextTransactionId, options)
                 : null;
-        transaction = isTransacted ? new Transaction(binding, inbox, messages, producer, options) : null;
+        transaction = isTransacted
+                ? new Transaction(binding, inbox, messages, producer, this, pendingCommits, options)
+                : null;
         branchWork = forBranches ? new BranchWork(binding, inbox, redelivery, groups, messages) : null;
         TransactedSends sends = isTransacted ? transaction : forBranches ? branchWork : TransactedSends.NONE;
         sender = new MessageSender(
@@ -90,7 +99,7 @@ final class SessionParts {
         ClientOptions options = connection.options();
         TransactionMessages messages = new TransactionMessages(
                 binding, shard.destinations(), producer, connection::nextTransactionId, options);
-        return new Transaction(binding, UnitOfWork.NONE, messages, producer, options);
+        return new Transaction(binding, UnitOfWork.NONE, messages, producer, this, pendingCommits, options);
     }
 
     private void watchAcknowledgements(Transport on) {
@@ -107,6 +116,7 @@ final class SessionParts {
         inbox.detach();
         inbox.attach(to);
         watchAcknowledgements(to);
+        pendingCommits.commitOn(to);
         List<ConsumerInbox> made = consumers.makeAgain(to);
         sender.restore();
         consumers.grantAgain(to, made);
@@ -149,6 +159,25 @@ final class SessionParts {
                 .step(sender::close)
                 .step(() -> shard.remove(this))
                 .end();
+    }
+
+    @Override
+    public boolean isClosed() {
+        return session.isClosed();
+    }
+
+    @Override
+    public <T> T exclusively(MessageSender.Exclusive<T> work) throws JMSException {
+        return sender.exclusively(work);
+    }
+
+    @Override
+    public void giveBack(Link.Step alsoGivesBack) throws JMSException {
+        redelivery.returnAll(alsoGivesBack);
+    }
+
+    PendingCommits pendingCommits() {
+        return pendingCommits;
     }
 
     ShardConnection shard() {

@@ -3,28 +3,28 @@ package org.larchmq.jms.internal.session;
 import jakarta.jms.JMSException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.send.BatchMessage;
+import org.larchmq.jms.internal.transaction.BatchSender;
+import org.larchmq.jms.internal.transaction.LocalCommit;
 
 /** Commits and rolls back a session's local transaction, and sends its batches. Confined to the session's thread. */
 @NullMarked
 final class SessionTransactions {
     private final SessionCore session;
+    private final LocalCommit commits;
 
     SessionTransactions(SessionCore session) {
         this.session = session;
+        this.commits = new LocalCommit(session::rollback);
     }
 
     void commit() throws JMSException {
-        List<SessionParts> used = session.shards().all();
-        if (used.size() > 1) {
-            rollback();
-            throw JmsErrors.rolledBack("the session uses several shards");
-        }
-        for (SessionParts parts : used) parts.transaction().commitOrRollBack(session::rollback);
+        commits.commitOrRollBack(
+                session.shards().all().stream().map(SessionParts::transaction).toList());
     }
 
     void rollback() throws JMSException {
+        commits.rolledBack();
         int timeoutMillis = session.connection().options().requestTimeoutMillis();
         session.shards().forEach(parts -> {
             parts.transaction().rollback(timeoutMillis);
@@ -34,9 +34,12 @@ final class SessionTransactions {
 
     void sendBatch(List<BatchMessage> messages) throws JMSException {
         if (messages.isEmpty()) return;
-        List<RoutingSender.Routed> routed = session.sender().route(messages);
-        RoutingSender.onlyShard(routed, "a batch")
-                .batches()
-                .send(routed.stream().map(RoutingSender.Routed::message).toList());
+        session.sender().retryingStale(() -> {
+            List<RoutingSender.Routed> routed = session.sender().route(messages);
+            BatchSender.send(
+                    routed.stream().map(RoutingSender.Routed::message).toList(),
+                    routed.stream().map(each -> each.parts().batches()).toList());
+            return true;
+        });
     }
 }

@@ -116,6 +116,10 @@ final class Association {
         return on.end() != null;
     }
 
+    void checkAlive() throws JMSException {
+        if (isLost()) throw JmsErrors.again(on.end());
+    }
+
     /** Whether the broker was told of the end. */
     boolean hasEnded() {
         lock.lock();

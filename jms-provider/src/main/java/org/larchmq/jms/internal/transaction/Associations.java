@@ -22,6 +22,7 @@ public final class Associations {
     private final Map<Place, Branch> unprepared = new ConcurrentHashMap<>();
     private final AtomicInteger begun = new AtomicInteger();
     private final ClusterMembers members = new ClusterMembers();
+    private final ClusterBranches clusterBranches = new ClusterBranches();
 
     /** A branch at a broker; a transaction may have the same at another. */
     record Place(UUID storeId, BranchId branch) {}
@@ -37,6 +38,10 @@ public final class Associations {
     /** What the connections of this factory have heard of clusters. */
     ClusterMembers members() {
         return members;
+    }
+
+    ClusterBranches clusterBranches() {
+        return clusterBranches;
     }
 
     void begin(Association first, XaBranches owner) {

@@ -2,7 +2,9 @@ package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
 import jakarta.jms.TransactionRolledBackException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -13,7 +15,7 @@ import org.larchmq.jms.internal.send.TransactedSends;
 
 /**
  * Sends several messages at once, all or none of them: as part of the session's transaction, or else as a transaction of
- * their own. Belongs to the session's thread.
+ * their own. There is one per session and shard. Belongs to the session's thread.
  */
 public final class BatchSender {
     /** How often a batch is begun, when its connection is lost and restored each time before the broker has all of it. */
@@ -37,33 +39,52 @@ public final class BatchSender {
     /**
      * Returns when the broker has confirmed all messages, or, in a transaction, when they are part of it.
      *
+     * @param shards for each message, the sender of its shard
      * @throws JMSException that names the message at fault, if it is one; then none is sent
      */
-    public void send(List<BatchMessage> messages) throws JMSException {
-        boolean inTransaction = session.takesSends();
-        Batch batch = sender.encode(messages);
-        if (inTransaction) {
-            sender.exclusively(() -> {
-                batch.addTo(session);
-                return null;
-            });
-        } else if (!messages.isEmpty()) {
-            commit(batch);
+    public static void send(List<BatchMessage> messages, List<BatchSender> shards) throws JMSException {
+        Map<BatchSender, Batch> batches = new LinkedHashMap<>();
+        for (BatchSender shard : shards) batches.computeIfAbsent(shard, absent -> new Batch());
+        boolean inTransaction = false;
+        for (BatchSender shard : batches.keySet()) inTransaction |= shard.session.takesSends();
+        for (int i = 0; i < messages.size(); i++) {
+            try {
+                shards.get(i).sender.encode(messages.get(i), batches.get(shards.get(i)));
+            } catch (JMSException e) {
+                throw JmsErrors.atIndex(i, e);
+            }
         }
+        if (!inTransaction) commit(batches);
+        else
+            for (Map.Entry<BatchSender, Batch> each : batches.entrySet())
+                each.getKey().addToSession(each.getValue());
     }
 
-    private void commit(Batch batch) throws JMSException {
+    private void addToSession(Batch batch) throws JMSException {
+        sender.exclusively(() -> {
+            batch.addTo(session);
+            return null;
+        });
+    }
+
+    private Transaction own() {
         if (own == null) own = transactions.get();
+        return own;
+    }
+
+    private static void commit(Map<BatchSender, Batch> batches) throws JMSException {
+        List<Transaction> all = batches.keySet().stream().map(BatchSender::own).toList();
         for (int attempt = 1; ; attempt++) {
             try {
-                batch.addTo(own);
-                own.commit();
+                for (Map.Entry<BatchSender, Batch> each : batches.entrySet())
+                    each.getValue().addTo(each.getKey().own);
+                LocalCommit.commit(all);
                 return;
             } catch (TransactionRolledBackException e) { // nothing is stored, and nothing will be
-                own.rollback(timeoutMillis);
+                batches.keySet().forEach(shard -> shard.rollback(e));
                 if (attempt == MOST_ATTEMPTS) throw lostTooOften(e);
             } catch (JMSException | RuntimeException e) {
-                rollback(e);
+                batches.keySet().forEach(shard -> shard.rollback(e));
                 throw e;
             }
         }

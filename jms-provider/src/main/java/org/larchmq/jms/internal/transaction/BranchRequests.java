@@ -63,6 +63,11 @@ final class BranchRequests {
         return found;
     }
 
+    /** A request to commit a prepared branch, or to roll back or forget one. */
+    static Request completion(FrameType type, BranchId branch) {
+        return type == FrameType.XA_COMMIT ? of(type, branch, 0) : of(type, branch);
+    }
+
     static Frames.Reply expectOk(Frames.Reply reply) throws XAException {
         if (!XaErrors.isOk(reply)) throw XaErrors.refused(reply);
         return reply;

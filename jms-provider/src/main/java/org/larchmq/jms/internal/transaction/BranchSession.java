@@ -4,12 +4,9 @@ import jakarta.jms.JMSException;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.send.MessageSender;
 
-/** The session that works for branches, as its {@code XAResource} sees it. Safe from any thread. */
+/** A session's part on one shard, as its transactions see it. Safe from any thread. */
 public interface BranchSession {
     boolean isClosed();
-
-    /** Waits until the completion listeners of all asynchronous sends have returned. */
-    void awaitCompletions();
 
     /** Does work while no message is being sent. */
     <T> T exclusively(MessageSender.Exclusive<T> work) throws JMSException;

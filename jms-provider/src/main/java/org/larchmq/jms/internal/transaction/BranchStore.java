@@ -6,12 +6,10 @@ import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.larchmq.jms.internal.error.JmsErrors;
-import org.larchmq.jms.internal.link.Dialer;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.transaction.BranchRequests.Request;
 import org.larchmq.message.BranchId;
-import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.Frames;
 
 /**
@@ -22,13 +20,16 @@ public final class BranchStore {
     private final Transport transport;
     private final LarchUri uri;
     private final XaElsewhere elsewhere;
+    private final XaCluster cluster;
     private final Associations associations;
 
-    public BranchStore(Transport transport, LarchUri uri, Dialer dialer, Associations associations) {
+    public BranchStore(
+            Transport transport, LarchUri uri, XaElsewhere elsewhere, XaCluster cluster, Associations associations) {
         this.associations = associations;
         this.transport = transport;
         this.uri = uri;
-        elsewhere = new XaElsewhere(uri, dialer, associations.members());
+        this.elsewhere = elsewhere;
+        this.cluster = cluster;
         associations.members().learn(uri, transport.peer(), transport.welcome());
     }
 
@@ -46,11 +47,6 @@ public final class BranchStore {
 
     int answerMillis() {
         return uri.options().sendTimeoutMillis();
-    }
-
-    StoreUser.Identity identity() {
-        return new StoreUser.Identity(
-                transport.welcome().storeId(), uri.options().user());
     }
 
     /** @throws XAException XAER_RMFAIL when the session's transport is lost */
@@ -79,15 +75,10 @@ public final class BranchStore {
     /** Asks over the session's transport, or, when that is gone, over another one to the same store. */
     Frames.Reply ask(Request request) throws XAException {
         if (transport.end() == null) return ask(transport, request);
-        return elsewhere.askStore(transport.welcome().storeId(), on -> call(on, request));
+        return cluster.ask(transport.welcome().storeId(), request);
     }
 
-    /** Asks as {@link #ask} does, and the other brokers of the URI when that one does not know the branch. */
-    Frames.Reply askAll(Request request) throws XAException {
-        Frames.Reply reply = ask(request);
-        return reply.code() == ErrorCode.XA_UNKNOWN ? askOthers(request, reply) : reply;
-    }
-
+    /** Asks the other brokers of the URI for a branch that this store does not know. */
     Frames.Reply askOthers(Request request, Frames.Reply unknown) throws XAException {
         if (!elsewhere.hasOthers()) return unknown;
         return elsewhere.askOthers(transport.welcome().storeId(), unknown, on -> call(on, request));

@@ -3,12 +3,14 @@ package org.larchmq.jms.internal.transaction;
 import jakarta.jms.JMSException;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.link.Binding;
+import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.link.SendTarget;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.receive.GroupClaimer;
 import org.larchmq.jms.internal.receive.Redelivery;
 import org.larchmq.jms.internal.receive.SessionInbox;
 import org.larchmq.jms.internal.send.TransactedSends;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
@@ -16,7 +18,7 @@ import org.larchmq.wire.Frames;
 import org.larchmq.wire.XaFrames;
 
 /**
- * What a session does for branches of distributed transactions, one at a time.
+ * What a session does on one shard for branches of distributed transactions, one at a time.
  *
  * <pre>
  * | state     | by                | what the session sends and receives                                             |
@@ -25,8 +27,8 @@ import org.larchmq.wire.XaFrames;
  * | abandoned | {@link #abandon}  | is refused: the branch was ended while the application may still work for it    |
  * </pre>
  *
- * <p>All methods but {@link #takesSends}, {@link #isWorking}, {@link #abandon} and {@link #answered} are called with the
- * sender's lock held.
+ * <p>The shard is enlisted in the branch ({@link #bind}) by the first send, or at the end if it has only delivered. Methods that use
+ * the messages are called with the sender's lock held.
  */
 public final class BranchWork implements TransactedSends {
     private final Binding binding;
@@ -36,7 +38,9 @@ public final class BranchWork implements TransactedSends {
     private final TransactionMessages messages;
     private final ByteWriter acknowledgements = new ByteWriter(256);
     private final ByteWriter followers = new ByteWriter(64);
-    private Association association;
+    private volatile Association association; // null while the shard is not enlisted
+    private volatile Link.Step enlist = () -> {};
+    private volatile boolean hasSent;
     private volatile boolean working;
 
     public BranchWork(
@@ -51,7 +55,9 @@ public final class BranchWork implements TransactedSends {
         this.groups = groups;
         this.messages = messages;
         messages.beforeStaging(() -> {
-            if (working) association.tellStart(); // or the broker would not know whose they are
+            if (association == null) return;
+            association.checkAlive();
+            association.tellStart(); // or the broker would not know whose they are
         });
     }
 
@@ -59,17 +65,20 @@ public final class BranchWork implements TransactedSends {
     public boolean takesSends() throws JMSException {
         boolean wasWorking = working; // read first: a branch is abandoned before its work ends
         inbox.checkNotAbandoned();
+        if (wasWorking && association == null) enlist.run();
         return wasWorking;
     }
 
     @Override
     public void checkTakesSends() throws JMSException {
         inbox.checkNotAbandoned();
-        if (!working) throw JmsErrors.rolledBack("its transaction manager has ended it meanwhile");
+        if (!working || association == null)
+            throw JmsErrors.rolledBack("its transaction manager has ended it meanwhile");
     }
 
     @Override
     public void add(SendTarget destination, int handle, int epoch, ByteWriter message) throws JMSException {
+        hasSent = true;
         messages.add(destination, handle, epoch, message);
     }
 
@@ -89,19 +98,58 @@ public final class BranchWork implements TransactedSends {
         return messages.id();
     }
 
-    /** Makes what is sent and received from now on part of a branch. */
-    void begin(Association with) {
-        association = with;
-        groups.continueBranch(with.joins() || with.hasEnded() ? with.branch() : null);
-        messages.forget(with.stagingId());
+    /**
+     * Makes what is sent and received from now on part of a branch.
+     *
+     * @param continued the branch if it may already hold message groups; otherwise null
+     * @param beforeFirstSend enlists the shard
+     */
+    void begin(BranchId continued, Link.Step beforeFirstSend) {
+        if (binding.link().reconnects())
+            inbox.detachIfLost(); // so that an earlier branch's loss does not count for this one
+        enlist = beforeFirstSend;
+        hasSent = false;
+        groups.continueBranch(continued);
         inbox.setAbandoned(false);
         working = true;
         inbox.setInBranch(true);
     }
 
-    /** Refuses what the application still does for a branch that its transaction manager has ended. */
-    void abandon() {
-        inbox.setAbandoned(true);
+    void bind(Association with) {
+        messages.forget(with.stagingId());
+        association = with;
+    }
+
+    boolean hasSent() {
+        return hasSent;
+    }
+
+    boolean hasReceived() {
+        return inbox.hasUnit();
+    }
+
+    /** Returns once whether received messages were requeued with a lost transport. */
+    boolean takeLost() {
+        return inbox.takeUnitLost();
+    }
+
+    /** Ends work that is not handed over, and requeues what it has received. */
+    void discard() {
+        working = false;
+        association = null;
+        groups.continueBranch(null);
+        inbox.setInBranch(false);
+        Transport on = binding.transport();
+        try {
+            if (on.end() == null && inbox.hasUnit()) redelivery.returnAll(() -> {});
+        } catch (JMSException e) {
+            on.fail(e); // the broker then requeues them
+        }
+    }
+
+    /** Sets whether to refuse what the application still does for a branch that its transaction manager has ended. */
+    void abandon(boolean isAbandoned) {
+        inbox.setAbandoned(isAbandoned);
     }
 
     /**
@@ -120,9 +168,10 @@ public final class BranchWork implements TransactedSends {
      * @throws JMSException when the connection is lost
      */
     HandedOver handOver(int flags) throws JMSException {
+        Binding.Route route = binding.route();
+        association.checkAlive(); // last, so that the route is that of the association
         working = false;
         groups.continueBranch(null);
-        Binding.Route route = binding.usable();
         messages.unsent().renewTemporaries(route.transport());
         if ((flags & XaFrames.FAIL) != 0) redelivery.returnAllIfAnnotated();
         acknowledgements.clear();
@@ -178,6 +227,7 @@ public final class BranchWork implements TransactedSends {
             throw e;
         } finally {
             messages.forget();
+            association = null;
         }
     }
 

@@ -11,19 +11,21 @@ import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.transaction.BranchRequests.Request;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.XaFrames;
 
 /**
- * Finishes the prepared branches of one broker for a transaction manager's recovery. It needs no session and connects
+ * Finishes the prepared branches of one broker, or of all shards of its cluster, for a transaction manager's recovery. It needs no session and connects
  * for each request, so that it can be registered while the broker is down. Safe from any thread.
  */
 public final class RecoveryXaResource implements XAResource, StoreUser {
     private final LarchUri uri;
     private final LarchUri.Address broker;
     private final XaElsewhere connections;
-    private volatile Identity identity;
+    private volatile XaCluster cluster; // null before the first connection
     private volatile UUID scannedStore; // null before the first scan
 
     /** @param uri names one broker */
@@ -43,14 +45,17 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XAER_INVAL, "recover() does not accept the flags " + flags);
         }
         if ((flags & TMSTARTRSCAN) == 0) return new Xid[0];
-        List<Xid> found = BranchRequests.scan(request -> ask(request, true));
-        return found.toArray(Xid[]::new);
+        List<Xid> found = BranchRequests.scan(request -> ask(request, Purpose.SCAN));
+        return (cluster.isSharded() ? cluster.scan() : found).toArray(Xid[]::new);
     }
 
     @Override
     public void commit(Xid xid, boolean onePhase) throws XAException {
-        int flags = onePhase ? XaFrames.ONE_PHASE : 0;
-        BranchRequests.expectOk(ask(BranchRequests.of(FrameType.XA_COMMIT, BranchRequests.idOf(xid), flags)));
+        if (!onePhase) finish(FrameType.XA_COMMIT, xid);
+        else
+            BranchRequests.expectOk(ask(
+                    BranchRequests.of(FrameType.XA_COMMIT, BranchRequests.idOf(xid), XaFrames.ONE_PHASE),
+                    Purpose.COMMIT_UNPREPARED));
     }
 
     @Override
@@ -65,23 +70,33 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
 
     private void finish(FrameType how, Xid xid) throws XAException {
         BranchId branch = BranchRequests.idOf(xid);
-        BranchRequests.expectOk(ask(BranchRequests.of(how, branch)));
+        Request request = BranchRequests.completion(how, branch);
+        Frames.Reply first = ask(request, Purpose.COMPLETE);
+        cluster.complete(how, branch, () -> first);
     }
 
-    private Frames.Reply ask(Request request) throws XAException {
-        return ask(request, false);
+    private enum Purpose {
+        SCAN,
+        COMPLETE,
+        COMMIT_UNPREPARED
     }
 
     /** Asks only the store that has listed the branches: another one would call a branch unknown that is still prepared. */
-    private Frames.Reply ask(Request request, boolean scans) throws XAException {
+    private Frames.Reply ask(Request request, Purpose purpose) throws XAException {
         try {
             return connections.over(broker, on -> {
-                UUID store = on.welcome().storeId();
-                if (scans) scannedStore = store;
+                UUID store = XaCluster.idOf(on);
+                if (purpose == Purpose.SCAN) scannedStore = store;
                 if (scannedStore != null && !scannedStore.equals(store)) {
                     throw new JMSException("the broker at " + broker + " has another store than at the last recover()");
                 }
                 learn(on);
+                if (purpose == Purpose.COMMIT_UNPREPARED && cluster.isSharded()) {
+                    return Frames.Reply.failed(
+                            0,
+                            ErrorCode.XA_PROTOCOL,
+                            "only the factory that began a branch can commit it in one phase");
+                }
                 return BranchRequests.call(on, request, uri.options().sendTimeoutMillis());
             });
         } catch (JMSException e) {
@@ -90,7 +105,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
     }
 
     private void learn(Transport on) {
-        identity = new Identity(on.welcome().storeId(), uri.options().user());
+        cluster = new XaCluster(uri, connections, () -> Routes.SINGLE, on);
     }
 
     /**
@@ -104,7 +119,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
 
     @Override
     public Identity identity() {
-        if (identity != null) return identity;
+        if (cluster != null) return cluster.identity();
         try {
             connections.over(broker, on -> {
                 learn(on);
@@ -113,7 +128,7 @@ public final class RecoveryXaResource implements XAResource, StoreUser {
         } catch (JMSException e) {
             return null; // asked again next time
         }
-        return identity;
+        return cluster.identity();
     }
 
     // Work for branches needs a session.

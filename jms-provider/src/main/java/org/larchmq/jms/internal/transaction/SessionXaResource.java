@@ -1,57 +1,98 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.larchmq.jms.internal.time.Clock;
-import org.larchmq.jms.internal.transaction.BranchRequests.Request;
+import org.larchmq.jms.internal.error.JmsErrors;
+import org.larchmq.jms.internal.link.Link;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.XaFrames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A session's part in distributed transactions. Work is bound to the session and its transport. Every connection can
- * prepare, commit, roll back, recover and forget: when the session's own is gone, one is made for the request. Safe
- * from any thread, one request at a time.
+ * A session's part in distributed transactions: one resource for all shards. Safe from any thread, one request at a time.
  *
- * <p>What {@code start} and {@code end} tell the broker is answered with the request that ends the branch; see {@link
- * Association}. What was refused is rolled back then.
+ * <p>With one shard, that shard is enlisted at the start, and every connection can complete a branch. With several, each is enlisted
+ * on first use, so that a branch depends only on the shards it uses, and {@link ClusterBranch} completes it.
  */
 public final class SessionXaResource implements XAResource, StoreUser {
-    private final BranchSession session;
-    private final BranchWork work;
-    private final XaBranches branches;
-    private final BranchStore store;
-    private final Associations associations;
-    private final UnansweredWork unanswered;
-    private final Clock clock;
-    private final Map<BranchId, Association> suspended = new HashMap<>();
+    private static final Logger LOG = LoggerFactory.getLogger(SessionXaResource.class);
+
+    private final Session session;
+    private final XaCluster cluster;
+    private final Identity identity;
+    private final ClusterBranches branches;
+    private final Link home;
+    private final List<XaShard> shards = new ArrayList<>(1);
+    private final Map<BranchId, Enlistment> suspended = new HashMap<>();
     private final Set<BranchId> joinedAndEnded = new HashSet<>();
     private final ReentrantLock lock = new ReentrantLock();
-    private Association current;
-    private boolean handedOver;
+    private Enlistment current;
+
+    /** Whether {@link #current} has work that is not handed over yet. */
+    private volatile boolean isWorking;
+
+    private boolean isAbandoned;
     private BranchId last;
     private long workingThread;
     private int timeoutSeconds;
 
-    /** @param branches of the connection */
-    public SessionXaResource(
-            BranchSession session, BranchWork work, XaBranches branches, BranchStore store, Clock clock) {
+    /** The session that works for branches. */
+    public interface Session {
+        boolean isClosed();
+
+        /** Waits until the completion listeners of all asynchronous sends have returned. */
+        void awaitCompletions();
+    }
+
+    /** @param home the link that the connection's URI has reached */
+    public SessionXaResource(Session session, XaCluster cluster, Associations associations, Link home) {
         this.session = session;
-        this.work = work;
-        this.branches = branches;
-        this.store = store;
-        this.clock = clock;
-        associations = store.associations();
-        unanswered = new UnansweredWork(session, work, branches, store);
+        this.cluster = cluster;
+        this.home = home;
+        identity = cluster.identity();
+        branches = associations.clusterBranches();
+    }
+
+    /** Adds a shard before the session uses it. */
+    public void add(XaShard shard) {
+        lock.lock();
+        try {
+            shards.add(shard);
+            if (isWorking) beginWork(shard);
+            else shard.work().abandon(isAbandoned);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether what the session sends and receives now belongs to a branch. */
+    public boolean isWorking() {
+        return isWorking;
+    }
+
+    /** Returns the only shard of a cluster that never had others for this connection; otherwise null. */
+    private ShardBranches onlyShard() {
+        lock.lock();
+        try {
+            return home.reconnects() || cluster.isSharded()
+                    ? null
+                    : shards.get(0).branches();
+        } finally {
+            lock.unlock();
+        }
     }
 
     // Work.
@@ -63,72 +104,78 @@ public final class SessionXaResource implements XAResource, StoreUser {
             BranchId branch = BranchRequests.idOf(xid);
             if (current != null) {
                 throw XaErrors.of(
-                        XAException.XAER_PROTO, "the session is already associated with branch " + current.branch());
+                        XAException.XAER_PROTO,
+                        "the session is already associated with branch "
+                                + current.branch().id());
             }
             if (session.isClosed()) throw XaErrors.of(XAException.XAER_RMERR, "the session is closed");
-            if (flags == TMRESUME) attempt(unanswered::settle); // or it would take what is received next for its own
-            Association next = switch (flags) {
+            current = switch (flags) {
                 case TMNOFLAGS, TMJOIN -> associate(branch, flags == TMJOIN);
-                case TMRESUME -> suspended.remove(branch);
+                case TMRESUME -> resume(branch);
                 default -> throw XaErrors.of(XAException.XAER_INVAL, "start() does not accept the flags " + flags);
             };
-            if (next == null) throw unknown(branch);
-            attempt(() -> session.exclusively(() -> {
-                work.begin(next);
-                return null;
-            }));
-            if (flags == TMJOIN) branches.joinBegins();
-            current = next;
+            isWorking = true;
+            isAbandoned = false;
+            shards.forEach(this::beginWork);
             last = branch;
-            joinedAndEnded.removeIf(ended -> ended.equals(branch) || !associations.contains(store.place(ended)));
+            joinedAndEnded.removeIf(ended -> ended.equals(branch) || !isOpen(ended));
             workingThread = Thread.currentThread().getId();
-            handedOver = false;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Asks the broker at once only when it is likely to refuse. */
-    private Association associate(BranchId branch, boolean joins) throws XAException {
-        store.checkAlive();
-        attempt(unanswered::settle);
-        Associations.Place place = store.place(branch);
-        Frames.Reply refusal = associations.confirm(place, null);
-        if (joins) refuse(refusal);
-        // a joined branch has its time-out already; this session's may be left from another transaction
-        int timeoutMillis = joins ? 0 : (int) Math.min(Integer.MAX_VALUE, timeoutSeconds * 1000L);
-        long stagingId = attempt(() -> session.exclusively(work::nextId));
-        Association made = new Association(
-                new Association.Terms(branch, joins, stagingId, timeoutMillis),
-                store.transport(),
-                clock,
-                store.answerMillis());
-        if (joins) {
-            if (!associations.join(made)) refuse(attempt(made::confirm));
-            return made;
+    private boolean isOpen(BranchId id) {
+        ClusterBranch branch = branches.find(identity, id);
+        return branch != null && branch.isOpen();
+    }
+
+    private Enlistment associate(BranchId id, boolean joins) throws XAException {
+        if (home.end() != null) throw XaErrors.lost(JmsErrors.again(home.end()));
+        ClusterBranch known = branches.find(identity, id);
+        boolean isSharded = onlyShard() == null || known != null && known.isSharded();
+        Enlistment next;
+        if (!joins) {
+            if (isSharded && known != null && !known.isCompleted())
+                throw XaErrors.of(XAException.XAER_DUPID, "branch " + id + " already exists");
+            next = new Enlistment(
+                    new ClusterBranch(id, home, (int) Math.min(Integer.MAX_VALUE, timeoutSeconds * 1000L)),
+                    Enlistment.Kind.BEGUN);
+        } else if (known != null && known.isOpen()) {
+            if (isSharded) known.awaitWork();
+            next = new Enlistment(known, Enlistment.Kind.JOINED);
+        } else {
+            if (isSharded) throw notOfThisFactory(id);
+            next = new Enlistment(new ClusterBranch(id, home, 0), Enlistment.Kind.JOINED_FROM_OTHER_FACTORY);
         }
-        if (associations.contains(place) || branches.contains(branch)) refuse(attempt(made::confirm));
-        branches.add(branch, store.transport()); // keeps this connection open until the branch is prepared
-        associations.begin(made, branches);
-        return made;
+        if (isSharded) next.branch().markSharded();
+        else next.enlistOnly(shards.get(0));
+        next.branch().associationBegins();
+        if (!joins) branches.add(identity, next.branch());
+        return next;
     }
 
-    /** Something that fails when the connection is lost. */
-    private interface Attempt<T> {
-        T run() throws JMSException;
+    private Enlistment resume(BranchId branch) throws XAException {
+        Enlistment resumed = suspended.remove(branch);
+        if (resumed == null) throw unknown(branch);
+        resumed.resume();
+        return resumed;
     }
 
-    private static <T> T attempt(Attempt<T> something) throws XAException {
+    private void beginWork(XaShard shard) {
+        shard.branches().beginWork(current.continued(), () -> enlistForSend(shard));
+    }
+
+    private void enlistForSend(XaShard shard) throws JMSException {
+        shard.awaitConnected();
+        lock.lock();
         try {
-            return something.run();
-        } catch (JMSException e) {
-            throw XaErrors.lost(e);
+            if (isWorking) current.enlist(shard);
+        } catch (XAException e) {
+            throw JmsErrors.withCause(JmsErrors.rolledBack(e.getMessage()), e);
+        } finally {
+            lock.unlock();
         }
-    }
-
-    /** @param refusal null for none */
-    private static void refuse(Frames.Reply refusal) throws XAException {
-        if (refusal != null) throw XaErrors.refused(refusal);
     }
 
     /**
@@ -137,11 +184,17 @@ public final class SessionXaResource implements XAResource, StoreUser {
      */
     private void abandonUnlessWorking(BranchId branch) {
         boolean isOther = Thread.currentThread().getId() != workingThread;
-        if (isOther && current == null && branch.equals(last)) work.abandon();
+        if (isOther && current == null && branch.equals(last)) setAbandoned(true);
+    }
+
+    private void setAbandoned(boolean abandoned) {
+        isAbandoned = abandoned;
+        for (XaShard shard : shards) shard.work().abandon(abandoned);
     }
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
+        if (isWorking) session.awaitCompletions(); // before the lock, which a listener's send may need
         lock.lock();
         try {
             BranchId branch = BranchRequests.idOf(xid);
@@ -150,45 +203,23 @@ public final class SessionXaResource implements XAResource, StoreUser {
             // delisted
             if (flags != TMSUSPEND && joinedAndEnded.contains(branch)) return;
             checkEnd(branch, isCurrent, flags);
-            Association ending = isCurrent ? current : suspended.remove(branch);
-            if (isCurrent) current = null;
-            if (flags == TMSUSPEND) suspended.put(branch, ending);
-            if (flags == TMFAIL) abandonUnlessWorking(branch);
-            try {
-                tellEnd(ending, isCurrent, flags);
-            } finally {
-                if (ending.joins() && flags != TMSUSPEND) {
-                    joinedAndEnded.add(branch);
-                    branches.joinEnds();
-                }
+            Enlistment ending = isCurrent ? current : suspended.remove(branch);
+            boolean hasWork = isCurrent && isWorking;
+            if (isCurrent) {
+                current = null;
+                isWorking = false;
             }
+            if (flags == TMSUSPEND) suspended.put(branch, ending);
+            else if (ending.isJoin()) joinedAndEnded.add(branch);
+            if (flags == TMFAIL) abandonUnlessWorking(branch);
+            ending.end(hasWork ? shards : List.of(), flags);
         } finally {
             lock.unlock();
         }
     }
 
-    private void tellEnd(Association ending, boolean isCurrent, int flags) throws XAException {
-        attempt(unanswered::settle);
-        boolean isLate = ending.isOverdueHere();
-        int how = flags == TMFAIL || isLate ? XaFrames.FAIL : flags == TMSUSPEND ? XaFrames.SUSPEND : 0;
-        boolean hasWork = isCurrent && !handedOver;
-        if (hasWork) session.awaitCompletions();
-        if (ending.joins()) associations.awaitEnded(ending.place());
-        attempt(() -> {
-            unanswered.end(ending, hasWork, how);
-            return null;
-        });
-        // the request that ends the branch looks at the answer, unless another session has rolled it back already
-        if (how == 0 && !ending.joins() && branches.contains(ending.branch())) return;
-        Frames.Reply refusal = attempt(unanswered::settle);
-        // the broker forgets a branch that is rolled back through another session
-        if (refusal != null && refusal.code() == ErrorCode.XA_UNKNOWN) throw XaErrors.rolledBack(refusal);
-        refuse(refusal);
-        if (isLate) throw XaErrors.of(XAException.XA_RBTIMEOUT, "branch " + ending.branch() + " has timed out");
-    }
-
     private boolean isCurrent(BranchId branch) {
-        return current != null && branch.equals(current.branch());
+        return current != null && branch.equals(current.branch().id());
     }
 
     private void checkEnd(BranchId branch, boolean isCurrent, int flags) throws XAException {
@@ -196,7 +227,7 @@ public final class SessionXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XAER_INVAL, "end() does not accept the flags " + flags);
         }
         if (!isCurrent && !suspended.containsKey(branch)) {
-            if (!branches.contains(branch)) throw unknown(branch);
+            if (!isOpen(branch)) throw unknown(branch);
             throw XaErrors.of(XAException.XAER_PROTO, "the session is not associated with branch " + branch);
         }
         if (!isCurrent && flags == TMSUSPEND) {
@@ -208,16 +239,18 @@ public final class SessionXaResource implements XAResource, StoreUser {
      * Hands the session's work over to its branch, because the session is being closed, or reset for its next user. The
      * end of the work may still be told.
      */
-    public void sessionEnds() throws JMSException {
+    public void sessionEnds() {
         lock.lock();
         try {
             last = null; // a later rollback of that branch must not refuse the next user's work
             timeoutSeconds = 0;
-            unanswered.settle();
-            if (current == null || handedOver) return;
-            handedOver = true;
-            unanswered.end(current, true, XaFrames.SUSPEND);
-            unanswered.settle();
+            setAbandoned(false);
+            for (XaShard shard : shards) shard.branches().settle();
+            if (!isWorking) return;
+            isWorking = false;
+            current.end(shards, TMSUSPEND);
+        } catch (XAException e) {
+            LOG.debug("The branch is rollback-only, which its completion reports", e);
         } finally {
             lock.unlock();
         }
@@ -227,129 +260,82 @@ public final class SessionXaResource implements XAResource, StoreUser {
 
     @Override
     public int prepare(Xid xid) throws XAException {
-        Frames.Reply reply = endUnprepared(BranchRequests.idOf(xid), FrameType.XA_PREPARE, 0);
-        return reply.value() == XaFrames.READ_ONLY ? XA_RDONLY : XA_OK;
+        return endUnprepared(BranchRequests.idOf(xid), false) ? XA_OK : XA_RDONLY;
     }
 
     @Override
     public void commit(Xid xid, boolean onePhase) throws XAException {
         BranchId branch = BranchRequests.idOf(xid);
-        if (onePhase) endUnprepared(branch, FrameType.XA_COMMIT, XaFrames.ONE_PHASE);
-        else BranchRequests.expectOk(store.askAll(BranchRequests.of(FrameType.XA_COMMIT, branch, 0)));
+        if (onePhase) endUnprepared(branch, true);
+        else complete(FrameType.XA_COMMIT, branch);
     }
 
-    /** Prepares a branch, or commits it in one phase, after all work for it, or together with its end. */
-    private Frames.Reply endUnprepared(BranchId branch, FrameType how, int flags) throws XAException {
-        checkNotAssociated(branch);
-        boolean isOwn = branches.contains(branch);
-        Frames.Reply refusal = associations.confirm(store.place(branch), unanswered.with(branch));
-        if (refusal != null) {
-            rollback(branch);
-            throw XaErrors.rolledBack(refusal);
-        }
-        String lost = branches.whyLost(branch);
-        if (lost != null) {
-            forgetUnprepared(branch);
-            throw XaErrors.of(XAException.XA_RBCOMMFAIL, "branch " + branch + " is rolled back: " + lost);
-        }
-        Frames.Reply reply = askToEnd(branch, BranchRequests.of(how, branch, isOwn ? flags | XaFrames.OWN : flags));
-        if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
-        boolean isAnswered =
-                unanswered.with(branch) != null && store.transport().end() == null;
-        refusal = isAnswered ? attempt(unanswered::settle) : null;
-        if (refusal != null) throw XaErrors.rolledBack(refusal);
-        if (isOwn && reply.code() == ErrorCode.XA_UNKNOWN) {
-            throw XaErrors.of(XAException.XA_RBROLLBACK, "the broker has rolled back branch " + branch);
-        }
-        return BranchRequests.expectOk(reply);
+    /** Prepares a branch or commits it in one phase. Returns false for a read-only vote. */
+    private boolean endUnprepared(BranchId id, boolean commits) throws XAException {
+        checkNotAssociated(id);
+        ClusterBranch known = branches.find(identity, id);
+        ShardBranches only = onlyShard();
+        if (only != null && (known == null || !known.isSharded())) return endUnprepared(only, id, commits);
+        if (known == null) throw notOfThisFactory(id);
+        boolean isPrepared = known.endUnprepared(commits);
+        if (!isPrepared) branches.remove(identity, id);
+        return isPrepared;
     }
 
-    /** Without an answer the branch may be prepared or committed: only the broker can tell from then on. */
-    private Frames.Reply askToEnd(BranchId branch, Request request) throws XAException {
+    private boolean endUnprepared(ShardBranches only, BranchId id, boolean commits) throws XAException {
         try {
-            return store.ask(request);
-        } catch (XAException e) {
-            forgetUnprepared(branch);
-            throw e;
+            return only.endUnprepared(
+                                    id,
+                                    commits ? FrameType.XA_COMMIT : FrameType.XA_PREPARE,
+                                    commits ? XaFrames.ONE_PHASE : 0)
+                            .value()
+                    != XaFrames.READ_ONLY;
+        } finally {
+            if (!only.isOpen(id)) branches.remove(identity, id);
         }
-    }
-
-    private void forgetUnprepared(BranchId branch) {
-        associations.forget(store.place(branch));
-        branches.remove(branch);
     }
 
     @Override
     public void rollback(Xid xid) throws XAException {
         BranchId branch = BranchRequests.idOf(xid);
-        endIfSuspended(xid, branch);
-        checkNotAssociated(branch);
-        rollback(branch);
-    }
-
-    /** Ends suspended work. A transaction manager does not end the work again when its suspension has failed. */
-    private void endIfSuspended(Xid xid, BranchId branch) {
         lock.lock();
         try {
-            try {
-                if (suspended.containsKey(branch)) end(xid, TMFAIL);
-            } catch (XAException e) {
-                // the work has ended all the same, and the rollback reports what has become of the branch
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void rollback(BranchId branch) throws XAException {
-        try {
-            if (unanswered.with(branch) != null) unanswered.settle();
-        } catch (JMSException e) {
-            // the branch is lost with the connection
-        }
-        associations.confirm(store.place(branch), null);
-        boolean isOwn = branches.contains(branch);
-        if (branches.whyLost(branch) != null) {
-            forgetUnprepared(branch);
-            return; // the broker has rolled it back with the connection, or never begun it
-        }
-        lock.lock();
-        try {
+            endIfSuspended(xid, branch);
+            checkNotAssociated(branch);
             abandonUnlessWorking(branch);
         } finally {
             lock.unlock();
         }
-        Request request = BranchRequests.of(FrameType.XA_ROLLBACK, branch);
-        Frames.Reply reply = rollBack(request);
-        if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
-        if (isOwn && reply.code() == ErrorCode.XA_UNKNOWN) return;
-        if (reply.code() == ErrorCode.XA_UNKNOWN) reply = store.askOthers(request, reply);
-        BranchRequests.expectOk(reply);
+        complete(FrameType.XA_ROLLBACK, branch);
     }
 
-    /**
-     * Rolls a branch back. A session that is free gets its messages again in order, before those that are here already.
-     */
-    private Frames.Reply rollBack(Request request) throws XAException {
-        lock.lock();
-        try { // no branch may start meanwhile: its messages would go back, too
-            if (current == null && !session.isClosed() && store.transport().end() == null) {
-                Frames.Reply[] reply = new Frames.Reply[1];
-                return attempt(() -> {
-                    session.giveBack(() -> reply[0] = store.askHere(request));
-                    return reply[0];
-                });
-            }
-        } finally {
-            lock.unlock();
+    /** Ends suspended work. A transaction manager does not end the work again when its suspension has failed. */
+    private void endIfSuspended(Xid xid, BranchId branch) {
+        try {
+            if (suspended.containsKey(branch)) end(xid, TMFAIL);
+        } catch (XAException e) {
+            // the work has ended all the same, and the rollback reports what has become of the branch
         }
-        return store.ask(request);
     }
 
     @Override
     public void forget(Xid xid) throws XAException {
-        BranchId branch = BranchRequests.idOf(xid);
-        BranchRequests.expectOk(store.askAll(BranchRequests.of(FrameType.XA_FORGET, branch)));
+        complete(FrameType.XA_FORGET, BranchRequests.idOf(xid));
+    }
+
+    private void complete(FrameType how, BranchId id) throws XAException {
+        ClusterBranch known = branches.find(identity, id);
+        ShardBranches only = onlyShard();
+        if (known != null && (only == null || known.isSharded())) known.complete(how);
+        else cluster.complete(how, id, only == null ? null : () -> completeOnAnyStore(only, how, id));
+        branches.remove(identity, id);
+    }
+
+    private static Frames.Reply completeOnAnyStore(ShardBranches only, FrameType how, BranchId id) throws XAException {
+        BranchRequests.Request request = BranchRequests.completion(how, id);
+        Frames.Reply reply =
+                how == FrameType.XA_ROLLBACK ? only.rollBack(id) : only.store().ask(request);
+        return reply.code() == ErrorCode.XA_UNKNOWN ? only.store().askOthers(request, reply) : reply;
     }
 
     private void checkNotAssociated(BranchId branch) throws XAException {
@@ -370,7 +356,9 @@ public final class SessionXaResource implements XAResource, StoreUser {
             throw XaErrors.of(XAException.XAER_INVAL, "recover() does not accept the flags " + flags);
         }
         if ((flags & TMSTARTRSCAN) == 0) return new Xid[0];
-        return store.scan().toArray(Xid[]::new);
+        ShardBranches only = onlyShard();
+        List<Xid> found = only == null ? null : only.store().scan(); // which may reveal that shards were added
+        return (found == null || cluster.isSharded() ? cluster.scan() : found).toArray(Xid[]::new);
     }
 
     // Information.
@@ -381,13 +369,13 @@ public final class SessionXaResource implements XAResource, StoreUser {
      */
     @Override
     public boolean isSameRM(XAResource other) {
-        if (other instanceof SessionXaResource that && that.associations != associations) return false;
+        if (other instanceof SessionXaResource that && that.branches != branches) return false;
         return StoreUser.isSame(this, other);
     }
 
     @Override
     public Identity identity() {
-        return store.identity();
+        return identity;
     }
 
     @Override
@@ -415,12 +403,19 @@ public final class SessionXaResource implements XAResource, StoreUser {
         }
     }
 
+    private static XAException notOfThisFactory(BranchId branch) {
+        return XaErrors.of(
+                XAException.XAER_NOTA,
+                "this connection factory has no open branch " + branch
+                        + "; with several shards, only the factory that began a branch can join or prepare it");
+    }
+
     private static XAException unknown(BranchId branch) {
         return XaErrors.of(XAException.XAER_NOTA, "the session was never associated with branch " + branch);
     }
 
     @Override
     public String toString() {
-        return "SessionXaResource[" + store.transport().peer() + "]";
+        return "SessionXaResource[" + home.transport().peer() + "]";
     }
 }

@@ -14,11 +14,12 @@ import org.larchmq.jms.internal.receive.UnitOfWork;
 import org.larchmq.jms.internal.send.TransactedSends;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 
 /**
- * The local transaction of a session. Its messages and acknowledgements leave together, in one COMMIT, and take effect
+ * The local transaction of a session on one shard; see {@link LocalCommit}. Its messages and acknowledgements leave together, in one COMMIT, and take effect
  * together or not at all. There is always one: it begins with the session and after each commit and rollback. Belongs
  * to the session's thread.
  *
@@ -32,14 +33,19 @@ public final class Transaction implements TransactedSends {
     private final ProducerIdentity producer;
     private final ClientOptions options;
     private final ByteWriter acknowledgements = new ByteWriter(256);
-    private boolean rolledBackUntold; // after a failure whose exception did not say so
+    private final BranchSession session;
+    private final PendingCommits pending;
 
     public Transaction(
             Binding binding,
             UnitOfWork received,
             TransactionMessages messages,
             ProducerIdentity producer,
+            BranchSession session,
+            PendingCommits pending,
             ClientOptions options) {
+        this.session = session;
+        this.pending = pending;
         this.binding = binding;
         this.link = binding.link();
         this.received = received;
@@ -68,45 +74,17 @@ public final class Transaction implements TransactedSends {
         messages.refuseCommit();
     }
 
-    /**
-     * Commits, and after a failure leaves nothing that a later commit could take along: a cache of sessions, such as
-     * Spring's, does not roll back after a failed commit. An application that only repeats the call is told of the
-     * rollback.
-     *
-     * @param rollback rolls the session back
-     */
-    public void commitOrRollBack(Link.Step rollback) throws JMSException {
-        boolean isRepeated = rolledBackUntold && isEmpty(binding.route());
-        rolledBackUntold = false;
-        if (isRepeated) throw JmsErrors.rolledBack("its first commit() has failed");
-        try {
-            commit();
-        } catch (TransactionRolledBackException e) {
-            rollBackAfter(e, rollback);
-            throw e;
-        } catch (JMSException e) {
-            endAfter(e, rollback);
-            throw e;
-        }
+    Link link() {
+        return link;
     }
 
-    private void endAfter(JMSException failure, Link.Step rollback) {
-        String code = failure.getErrorCode();
-        if (link.end() != null || ClientError.OUTCOME_UNKNOWN.text().equals(code)) return; // nothing is left to commit
-        if (ClientError.TIMEOUT.text().equals(code) && !link.isDown()) {
-            messages.refuseCommit(); // a rollback would wait for the silent broker once more
-            return;
-        }
-        rollBackAfter(failure, rollback);
-        rolledBackUntold = true;
+    int timeoutMillis() {
+        return options.sendTimeoutMillis();
     }
 
-    private static void rollBackAfter(JMSException failure, Link.Step rollback) {
-        try {
-            rollback.run();
-        } catch (JMSException e) {
-            if (e != failure) failure.addSuppressed(e);
-        }
+    /** Whether the transaction has used this shard, even if that work is lost. */
+    boolean hasWork() {
+        return messages.isRefused() || !messages.isUnused() || received.hasUnit();
     }
 
     /** Whether nothing was sent, and nothing that was received on this route waits for the commit. */
@@ -123,23 +101,43 @@ public final class Transaction implements TransactedSends {
      * @throws JMSException when the broker refused the transaction, which can only be rolled back then; or with the
      *     code OUTCOME_UNKNOWN when its answer was lost
      */
-    public void commit() throws JMSException {
-        // no IllegalStateException: Spring takes that for the sign of a distributed transaction, and ignores it
-        if (messages.isRefused()) throw JmsErrors.rolledBack("a part of it was refused");
+    void commit() throws JMSException {
+        checkNotRefused();
         if (endsWithoutBroker()) return;
         Binding.Route route = binding.usable();
-        Transport on = route.transport();
-        if (link.failsOver()) checkNotLost(route);
-        messages.unsent().resolveHandles(route);
-        acknowledgements.clear();
-        boolean hasAcknowledgements = received.encodeUnit(route.epoch(), acknowledgements);
-        if (link.failsOver()) checkNotLost(route); // half of a unit must not be committed
-        if (messages.isEmpty() && !hasAcknowledgements) return;
-        messages.awaitStaged(on);
-        if (messages.hasStaged()) messages.unsent().renewTemporaries(on); // a refusal would take what is staged with it
+        if (!collect(route)) return;
         commit(route);
         messages.forget();
         received.clearUnit(route.epoch());
+    }
+
+    /** No IllegalStateException: Spring takes that for the sign of a distributed transaction, and ignores it. */
+    private void checkNotRefused() throws JMSException {
+        if (messages.isRefused()) throw JmsErrors.rolledBack("a part of it was refused");
+    }
+
+    /** Gets the work ready to be encoded. Returns false if there is none. */
+    private boolean collect(Binding.Route route) throws JMSException {
+        Transport on = route.transport();
+        if (link.reconnects()) checkNotLost(route);
+        messages.unsent().resolveHandles(route);
+        acknowledgements.clear();
+        boolean hasAcknowledgements = received.encodeUnit(route.epoch(), acknowledgements);
+        if (link.reconnects()) checkNotLost(route); // half of a unit must not be committed
+        if (messages.isEmpty() && !hasAcknowledgements) return false;
+        messages.awaitStaged(on);
+        if (messages.hasStaged()) messages.unsent().renewTemporaries(on); // a refusal would take what is staged with it
+        return true;
+    }
+
+    /** Gets the work ready for a commit across shards. Does not wait for a shard on which it is already lost. */
+    TwoPhaseCommit.Work asParticipant() throws JMSException {
+        checkNotRefused();
+        checkNotLost(binding.route());
+        Binding.Route route = binding.usable();
+        collect(route);
+        link.unlessLost(route.transport(), () -> producer.declareOn(route));
+        return new ShardWork(route);
     }
 
     /**
@@ -164,14 +162,14 @@ public final class Transaction implements TransactedSends {
 
     private void commit(Binding.Route route) throws JMSException {
         Transport on = route.transport();
+        boolean isNamed = link.reconnects();
         Frames.Reply reply;
         try {
-            reply = ask(route);
-            boolean mayBeRenewed = reply.code() == ErrorCode.INVALID_DESTINATION && !messages.hasStaged();
-            if (mayBeRenewed && messages.unsent().renewHandles(on)) reply = ask(route); // nothing was committed
+            reply = ask(route, isNamed);
+            if (renewsHandlesAfter(reply, on)) reply = ask(route, isNamed); // nothing was committed
         } catch (JMSException e) {
             on.fail(e); // a late answer must not count: the outcome is not known now
-            if (!link.isRestoredAfter(on)) throw unknown(e);
+            if (!isNamed || !link.isRestoredAfter(on)) throw unknown(e);
             awaitOutcome(on);
             return;
         }
@@ -180,16 +178,25 @@ public final class Transaction implements TransactedSends {
         throw JmsErrors.commitRefused(reply.code(), reply.text());
     }
 
-    private Frames.Reply ask(Binding.Route route) throws JMSException {
+    private boolean renewsHandlesAfter(Frames.Reply reply, Transport on) {
+        return reply.code() == ErrorCode.INVALID_DESTINATION
+                && !messages.hasStaged()
+                && messages.unsent().renewHandles(on);
+    }
+
+    private Frames.Reply ask(Binding.Route route, boolean isNamed) throws JMSException {
         producer.declareOn(route);
         return route.transport().call(options.sendTimeoutMillis(), (requestId, out) -> {
-            int mark = (link.failsOver() ? FrameType.COMMIT_NAMED : FrameType.COMMIT).begin(out);
-            if (link.failsOver()) out.putLong(producer.id());
-            out.putInt(requestId).putLong(messages.id());
-            out.putBytes(acknowledgements.array(), 0, acknowledgements.size());
-            messages.unsent().encode(out);
+            int mark = (isNamed ? FrameType.COMMIT_NAMED : FrameType.COMMIT).begin(out);
+            if (isNamed) out.putLong(producer.id());
+            encodeWork(out.putInt(requestId));
             FrameType.end(out, mark);
         });
+    }
+
+    private void encodeWork(ByteWriter out) {
+        out.putLong(messages.id()).putBytes(acknowledgements.array(), 0, acknowledgements.size());
+        messages.unsent().encode(out);
     }
 
     private JMSException unknown(JMSException why) {
@@ -234,7 +241,65 @@ public final class Transaction implements TransactedSends {
 
     /** Forgets the messages that were sent. What was received is given back by the session. */
     public void rollback(int timeoutMillis) throws JMSException {
-        rolledBackUntold = false;
+
         messages.rollback(timeoutMillis);
+    }
+
+    private final class ShardWork implements TwoPhaseCommit.Work {
+        private final Binding.Route route;
+
+        ShardWork(Binding.Route route) {
+            this.route = route;
+        }
+
+        @Override
+        public Transport transport() {
+            return route.transport();
+        }
+
+        @Override
+        public PendingCommits pending() {
+            return pending;
+        }
+
+        @Override
+        public boolean hasSends() {
+            return !messages.isEmpty();
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            encodeWork(out.putByte(CrossShardFrame.LOCAL_WORK));
+        }
+
+        @Override
+        public Long namedBy() {
+            return producer.id();
+        }
+
+        @Override
+        public boolean mayRetry(Frames.Reply refusal) {
+            if (renewsHandlesAfter(refusal, transport())) return true;
+            messages.refused(refusal.code());
+            return false;
+        }
+
+        @Override
+        public void accepted() {
+            messages.forget();
+            received.clearUnit(route.epoch());
+            received.takeUnitLost();
+        }
+
+        @Override
+        public void giveBack(Link.Step step) throws JMSException {
+            session.giveBack(step);
+        }
+
+        @Override
+        public void awaitOutcome(JMSException loss) throws JMSException {
+            if (!link.isRestoredAfter(transport())) throw unknown(loss);
+            Transaction.this.awaitOutcome(transport());
+        }
     }
 }

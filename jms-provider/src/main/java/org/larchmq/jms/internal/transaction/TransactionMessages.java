@@ -128,7 +128,7 @@ public final class TransactionMessages {
         unsent.checkCompression(message.array(), 0, on);
         beforeStaging.run();
         stagedIn = route.epoch();
-        int known = link.failsOver() ? destinations.handle(destination) : handle;
+        int known = link.reconnects() ? destinations.handle(destination) : handle;
         int current = destination.kind().isTemporary()
                 ? unsent.renewed(on, Set.of(destination)).getOrDefault(destination, known)
                 : known;
@@ -196,6 +196,7 @@ public final class TransactionMessages {
             }
             refused = true;
             if (send.failure() instanceof InvalidDestinationException) forgetIfGone(ErrorCode.INVALID_DESTINATION);
+            if (JmsErrors.is(ErrorCode.STALE_ROUTE, send.failure())) destinations.mayBeGone();
             throw send.failure() == on.end() ? JmsErrors.again(send.failure()) : JmsErrors.atIndex(i, send.failure());
         }
     }
@@ -208,7 +209,8 @@ public final class TransactionMessages {
 
     /** Makes the next transaction ask for its destinations again, if one may be gone. */
     void forgetIfGone(ErrorCode why) {
-        if (why == ErrorCode.INVALID_DESTINATION || why == ErrorCode.XA_ROLLED_BACK) destinations.mayBeGone();
+        if (why == ErrorCode.INVALID_DESTINATION || why == ErrorCode.XA_ROLLED_BACK || why == ErrorCode.STALE_ROUTE)
+            destinations.mayBeGone();
     }
 
     /** Forgets the messages, and begins anew under a new number. */

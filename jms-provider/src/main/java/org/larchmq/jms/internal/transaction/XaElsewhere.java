@@ -1,6 +1,7 @@
 package org.larchmq.jms.internal.transaction;
 
 import jakarta.jms.JMSException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -24,12 +25,16 @@ import org.slf4j.LoggerFactory;
  * may be called unknown while one of the brokers cannot be asked, unless the leader of its cluster has answered for it.
  * Safe from any thread.
  */
-final class XaElsewhere {
+public final class XaElsewhere {
     private static final Logger LOG = LoggerFactory.getLogger(XaElsewhere.class);
 
     private final LarchUri uri;
     private final Dialer dialer;
     private final ClusterMembers members;
+
+    public XaElsewhere(LarchUri uri, Dialer dialer, Associations associations) {
+        this(uri, dialer, associations.members());
+    }
 
     XaElsewhere(LarchUri uri, Dialer dialer, ClusterMembers members) {
         this.uri = uri;
@@ -70,12 +75,13 @@ final class XaElsewhere {
      * Asks the broker that has this store, at most once. Several addresses may lead to the store, and it would call a
      * branch unknown that the first request has ended.
      *
-     * @throws XAException XAER_RMFAIL when no broker of the URI that can be reached has it, or the answer is lost
+     * @throws XAException XAER_RMFAIL when no candidate that can be reached has it, or the answer is lost
      */
-    Frames.Reply askStore(UUID storeId, Link.Work<Frames.Reply> question) throws XAException {
+    Frames.Reply askStore(UUID storeId, Collection<LarchUri.Address> candidates, Link.Work<Frames.Reply> question)
+            throws XAException {
         Exception why = null;
         AtomicBoolean isAsked = new AtomicBoolean();
-        for (LarchUri.Address broker : uri.brokers()) {
+        for (LarchUri.Address broker : candidates) {
             try {
                 Frames.Reply reply = over(broker, on -> {
                     if (!has(on, storeId)) return null;

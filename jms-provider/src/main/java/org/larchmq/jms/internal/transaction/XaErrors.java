@@ -25,6 +25,18 @@ final class XaErrors {
         return of(XAException.XAER_RMFAIL, cause.getMessage(), cause);
     }
 
+    static XAException onShard(String shard, XAException failure) {
+        return of(failure.errorCode, "shard '" + shard + "': " + failure.getMessage(), failure);
+    }
+
+    /** Returns a failure as the reason of a rollback. */
+    static XAException asRollback(XAException failure) {
+
+        int other =
+                failure.errorCode == XAException.XAER_RMFAIL ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK;
+        return of(isRollback(failure) ? failure.errorCode : other, failure.getMessage(), failure);
+    }
+
     static XAException refused(Frames.Reply reply) {
         return of(code(reply), reply.code().text() + ": " + reply.text());
     }
@@ -53,5 +65,9 @@ final class XaErrors {
 
     static boolean isOk(Frames.Reply reply) {
         return reply.code() == ErrorCode.OK;
+    }
+
+    static boolean isRollback(XAException failure) {
+        return failure.errorCode >= XAException.XA_RBBASE && failure.errorCode <= XAException.XA_RBEND;
     }
 }
