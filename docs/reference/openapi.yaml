@@ -3271,6 +3271,111 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+  /api/v1/accesskey/list:
+    get:
+      operationId: accesskey.list
+      summary: List access keys, without their secrets.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/AccessKey'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: reads
+      parameters:
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+  /api/v1/accesskey/create:
+    post:
+      operationId: accesskey.create
+      summary: Create an access key for RocketMQ clients. Its secret is shown only once.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/NewAccessKey'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - user
+              properties:
+                user:
+                  description: The user whose permissions and quotas the key has.
+                  type: string
+                  maxLength: 8192
+  /api/v1/accesskey/delete:
+    post:
+      operationId: accesskey.delete
+      summary: Delete an access key. Its clients are refused from their next request.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - accessKey
+              properties:
+                accessKey:
+                  description: The access key, without its secret.
+                  type: string
+                  maxLength: 8192
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
 components:
   securitySchemes:
     token:
@@ -3287,6 +3392,17 @@ components:
           schema:
             $ref: '#/components/schemas/Problem'
   schemas:
+    AccessKey:
+      type: object
+      additionalProperties: false
+      required:
+      - accessKey
+      - user
+      properties:
+        accessKey:
+          type: string
+        user:
+          type: string
     Audit:
       type: object
       additionalProperties: false
@@ -4077,6 +4193,17 @@ components:
           contentEncoding: base64
         cut:
           type: boolean
+    NewAccessKey:
+      type: object
+      additionalProperties: false
+      required:
+      - accessKey
+      - secretKey
+      properties:
+        accessKey:
+          type: string
+        secretKey:
+          type: string
     Outcome:
       type: object
       additionalProperties: false

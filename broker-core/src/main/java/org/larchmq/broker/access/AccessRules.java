@@ -31,6 +31,7 @@ public final class AccessRules {
 
     private final Map<String, User> users;
     private final Map<String, Role> roles;
+    private final Map<String, User> byAccessKey = new TreeMap<>();
 
     private AccessRules(Map<String, User> users, Map<String, Role> roles) {
         if (users.size() > MAX_USERS || roles.size() > MAX_ROLES) {
@@ -39,6 +40,13 @@ public final class AccessRules {
         }
         this.users = users;
         this.roles = roles;
+        for (User user : users.values()) {
+            for (AccessKey key : user.accessKeys()) {
+                if (byAccessKey.put(key.id(), user) != null)
+                    throw new IllegalArgumentException(
+                            "the access key '" + key + "' is given twice; it must identify one user");
+            }
+        }
     }
 
     /** Makes rules of users and roles, and adds the built-in roles that are missing. */
@@ -63,6 +71,10 @@ public final class AccessRules {
     /** Returns the roles, sorted by name. */
     public Collection<Role> roles() {
         return Collections.unmodifiableCollection(roles.values());
+    }
+
+    public Optional<User> findUserByAccessKey(String id) {
+        return Optional.ofNullable(byAccessKey.get(id));
     }
 
     public Optional<User> findUser(String name) {

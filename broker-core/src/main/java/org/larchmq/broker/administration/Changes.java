@@ -12,6 +12,7 @@ import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.KeyAdministration;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.send.MessageImporter;
@@ -203,6 +204,12 @@ public final class Changes {
 
     public CompletableFuture<Answer> close(long connection, String why) {
         return done(() -> sessions.find(connection).client().output().close(ErrorCode.ILLEGAL_STATE, why));
+    }
+
+    /** Fails unless every broker of the cluster can read access keys. */
+    public CompletableFuture<Answer> requireAccessKeys() {
+        rooms.shard().journal().require(FeatureLevel.V2, "an access key");
+        return CompletableFuture.completedFuture(Answer.DONE);
     }
 
     /** Has the sessions of removed users ended, even if their names are taken again before the next review. */

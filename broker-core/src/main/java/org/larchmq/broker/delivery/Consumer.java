@@ -113,6 +113,10 @@ public final class Consumer implements Taker {
         return description;
     }
 
+    boolean isOrdered() {
+        return handling == Handling.ORDERED;
+    }
+
     boolean isUntracked() {
         return handling == Handling.UNTRACKED;
     }

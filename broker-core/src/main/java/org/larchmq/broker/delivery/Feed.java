@@ -35,7 +35,7 @@ public final class Feed {
     private final ReturnNotes returns;
     private final Recalls recalls;
     /** Null when the subscription takes every message. */
-    private final SubscriptionSweep sweep;
+    private SubscriptionSweep sweep;
 
     private int turn;
     private boolean inReadyList;
@@ -82,12 +82,22 @@ public final class Feed {
         return handOver;
     }
 
+    /** Applies the subscription's new selector to every message that no consumer holds. */
+    public void selectorChanged() {
+        handOver.readFilter();
+        handOver.filterAllInMemory();
+        sweep = SubscriptionSweep.ifNeeded(subscription, handOver, dispatcher);
+        if (sweep != null) dispatcher.sweepDue(sweep);
+        everythingAvailable();
+    }
+
     // ---- consumers
 
     /** Lets a consumer take part. */
     public void attach(Consumer consumer) {
         consumer.feed(this);
         consumers.add(consumer);
+        if (consumer.isOrdered()) keyed.countOrderedConsumers(1);
         if (consumer.isSelective()) scan.join(consumer);
         everythingAvailable();
     }
@@ -99,6 +109,7 @@ public final class Feed {
         int index = consumers.indexOf(consumer);
         if (index >= 0) consumers.remove(index);
         if (index >= 0 && consumer.isSelective()) scan.leave(consumer);
+        if (index >= 0 && consumer.isOrdered()) keyed.countOrderedConsumers(-1);
         if (index >= 0 && index < turn) turn--;
         keyed.order().left(consumer);
         leaving.add(consumer);

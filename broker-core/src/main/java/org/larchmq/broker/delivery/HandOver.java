@@ -28,9 +28,9 @@ final class HandOver {
     private final Dispatcher dispatcher;
     private final StoredMessage message;
     /** Null when everything is wanted. */
-    private final TopicFilter filter;
+    private TopicFilter filter;
     /** By priority: messages in memory below were kept without asking whether they are wanted. */
-    private final long[] notAskedBelow;
+    private long[] notAskedBelow;
 
     private final DamageHalt halt = new DamageHalt();
     private Settling unwanted;
@@ -40,6 +40,11 @@ final class HandOver {
         this.handouts = handouts;
         this.dispatcher = dispatcher;
         this.message = dispatcher.message();
+        readFilter();
+    }
+
+    /** Takes the filter from the subscription's current terms. */
+    void readFilter() {
         boolean isTopic = subscription.destination().isTopic();
         this.filter = isTopic ? TopicFilter.of(subscription.terms(), dispatcher.selectors()) : null;
         this.notAskedBelow = filter == null ? null : new long[Destination.PRIORITIES];

@@ -177,7 +177,7 @@ final class InOrder {
 
     /** An untracked consumer holds no messages, so it takes no group leases. */
     private boolean mayHaveKey(Consumer consumer, Lane lane, long offset, boolean inMemory) {
-        return !consumer.isUntracked() && dispatcher.message().keyHash(lane, offset, inMemory) != 0;
+        return !consumer.isUntracked() && keyed.rowHash(lane, offset, inMemory) != 0;
     }
 
     private Next deliver(Consumer consumer, Lane lane, long offset, boolean inMemory) {

@@ -16,6 +16,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.GroupId;
+import org.larchmq.message.ImplicitGroup;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
@@ -108,7 +109,7 @@ public final class KeyAdministration {
             return "";
         }
         String name = groupId.read(message.buffer(), message.at());
-        return name == null ? "" : name;
+        return name == null ? ImplicitGroup.nameOf(message.buffer(), message.at()) : name;
     }
 
     /**

@@ -8,6 +8,8 @@ import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.RowFlags;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.ImplicitGroup;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
@@ -27,6 +29,8 @@ final class KeyedTurns implements KeyOrder.Turns {
     private final KeyOrder<Consumer> order = new KeyOrder<>(this);
     private final Line<Consumer> inTurn = order.everything();
     private int followers;
+    /** While there are any, a message without a group has its implicit group as its key. */
+    private int orderedConsumers;
     /** Whether the order is kept in this turn; an administrator may change it before the next one. */
     private boolean isOrdered;
     /** Whether what is called up is for the consumer whose turn it is, so that no other turn is needed for it. */
@@ -48,6 +52,23 @@ final class KeyedTurns implements KeyOrder.Turns {
     /** A new turn of the feed. */
     void begin() {
         isOrdered = keepsOrder();
+    }
+
+    void countOrderedConsumers(int more) {
+        orderedConsumers += more;
+    }
+
+    /** The key of the message whose row is loaded; 0 for none. */
+    int rowHash(Lane lane, long offset, boolean inMemory) {
+        int hash = message.keyHash(lane, offset, inMemory);
+        return hash == 0 && orderedConsumers > 0 ? RowFlags.KEY_IN_MESSAGE : hash;
+    }
+
+    private int messageHash() {
+        int hash = message.keyHash();
+        return hash == 0 && orderedConsumers > 0
+                ? GroupId.hash(ImplicitGroup.nameOf(message.buffer(), message.at()))
+                : hash;
     }
 
     private boolean keepsOrder() {
@@ -75,7 +96,7 @@ final class KeyedTurns implements KeyOrder.Turns {
      * otherwise returns null.
      */
     InOrder.Next passOverUnread(Consumer asking, Lane lane, long offset) {
-        int hash = message.keyHash(lane, offset, false);
+        int hash = rowHash(lane, offset, false);
         if (hash == RowFlags.KEY_IN_MESSAGE || order.isIdle() || !isOrdered) return null;
         long place = Place.of(lane.priority(), offset, false);
         if (order.takerOf(hash, place, asking, inTurn) != null) return null;
@@ -89,10 +110,10 @@ final class KeyedTurns implements KeyOrder.Turns {
      */
     InOrder.Next deliver(Consumer asking, Lane lane, long offset, boolean inMemory) {
         long place = Place.of(lane.priority(), offset, inMemory);
-        int hash = message.keyHash(lane, offset, inMemory);
+        int hash = rowHash(lane, offset, inMemory);
         boolean isLoaded = hash == RowFlags.KEY_IN_MESSAGE;
         if (isLoaded && !handOver.load(lane, offset, inMemory)) return gone(place);
-        if (isLoaded) hash = message.keyHash();
+        if (isLoaded) hash = messageHash();
         if (!isOrdered) hash = 0;
         Consumer taker = hash == 0 ? asking : takerOf(hash, place, asking, inTurn);
         if (taker == null) return passOver(hash, place);
@@ -144,7 +165,7 @@ final class KeyedTurns implements KeyOrder.Turns {
 
     /** The key of the loaded message; 0 for none. */
     private int loadedHash() {
-        int hash = message.keyHash();
+        int hash = messageHash();
         return hash == 0 || !isOrdered ? 0 : hash;
     }
 
@@ -223,7 +244,7 @@ final class KeyedTurns implements KeyOrder.Turns {
 
     /** They want the message, and its key is not free for them. It stays where it is: others may be given it. */
     void passOver(Pickers pickers, int priority, long offset, boolean inMemory) {
-        order.passOver(message.keyHash(), Place.of(priority, offset, inMemory), pickers.line());
+        order.passOver(messageHash(), Place.of(priority, offset, inMemory), pickers.line());
     }
 
     /** They have looked at a message, and do not get it. */
@@ -273,11 +294,11 @@ final class KeyedTurns implements KeyOrder.Turns {
     /** Returns 0 for a message without a key, and for one that is damaged. */
     private int readHash(Lane lane, long offset) {
         if (!message.loadRow(lane, offset, false)) return 0;
-        int hash = message.keyHash(lane, offset, false);
+        int hash = rowHash(lane, offset, false);
         if (hash != RowFlags.KEY_IN_MESSAGE) return hash;
         try {
             message.load(lane, offset, false);
-            return message.keyHash();
+            return messageHash();
         } catch (StoreException e) {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             return 0;

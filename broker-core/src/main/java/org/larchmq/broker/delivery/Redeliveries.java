@@ -283,7 +283,7 @@ public final class Redeliveries {
     }
 
     private boolean isAtLimit(Subscription subscription, int attempts) {
-        return attempts >= dispatcher.redeliveryRules().maxDeliveries(subscription.destination());
+        return attempts >= dispatcher.redeliveryRules().maxDeliveries(subscription);
     }
 
     /**
@@ -306,7 +306,7 @@ public final class Redeliveries {
 
     /** Milliseconds until the next attempt when so many have failed. */
     private long delayAfter(int attempts, Subscription subscription) {
-        return dispatcher.redeliveryRules().delayMillis(subscription.destination(), attempts);
+        return dispatcher.redeliveryRules().delayMillis(subscription, attempts);
     }
 
     /** To be called before the messages come back: when the log refuses, nothing has changed. */

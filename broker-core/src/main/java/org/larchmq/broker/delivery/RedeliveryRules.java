@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
 
 /**
  * What is set for a destination: whether the order within keys counts, how long a message waits before its next attempt, when
@@ -10,6 +11,9 @@ public interface RedeliveryRules {
     /** Attempts after which a message of this destination is dead-lettered; {@link Integer#MAX_VALUE} for never. */
     int maxDeliveries(Destination destination);
 
+    /** Like {@link #maxDeliveries(Destination)}, but a consumer group has its own default. */
+    int maxDeliveries(Subscription subscription);
+
     /** Whether dead letters stay in this queue however often they fail, so that they keep their origin. */
     boolean keepsDeadLetters(Destination destination);
 
@@ -18,6 +22,9 @@ public interface RedeliveryRules {
 
     /** Milliseconds before the next attempt when {@code attempts} have failed. */
     long delayMillis(Destination destination, int attempts);
+
+    /** Like {@link #delayMillis(Destination, int)}, but a consumer group has its own default. */
+    long delayMillis(Subscription subscription, int attempts);
 
     /** Whether messages with a JMSXGroupID are kept in order. */
     boolean keepsOrder(Destination destination);

@@ -246,6 +246,13 @@ public final class OpenSession implements BrokerSession {
     }
 
     @Override
+    public void prepareTopic(int requestId, String name, TopicUse use) {
+        long before = begin();
+        destinations.prepareTopic(requestId, name, use);
+        end(before);
+    }
+
+    @Override
     public void closeDestination(int destination) {
         begin();
         destinations.close(destination);

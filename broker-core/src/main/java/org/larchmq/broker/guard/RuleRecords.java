@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.larchmq.broker.access.AccessKey;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
@@ -24,6 +25,7 @@ import org.larchmq.broker.state.AccessRecords;
  * | key             | lines of the value                                              |
  * | rules/role/NAME | name; one per grant: permissions with commas, a space, pattern  |
  * | rules/user/NAME | name; verifier; roles with commas; one per limit: name=number   |
+ * |                 | and one per access key (feature level 2): id, a space, secret   |
  * | rules/salts     | a random secret, written once, for the salts of unknown users   |
  * | rules/whole     | "yes". Written last: without it the other records do not count  |
  * </pre>
@@ -53,11 +55,17 @@ public final class RuleRecords {
 
     private static User user(String[] lines) {
         Map<UserLimit, Long> limits = new HashMap<>();
+        List<AccessKey> keys = new ArrayList<>();
         for (int i = 3; i < lines.length; i++) {
+            String[] key = lines[i].split(" ");
+            if (key.length == 2) {
+                keys.add(new AccessKey(key[0], key[1]));
+                continue;
+            }
             String[] limit = lines[i].split("=");
             limits.put(UserLimit.parse(limit[0]), Long.parseLong(limit[1]));
         }
-        return new User(lines[0], lines[1], lines[2].isEmpty() ? Set.of() : Set.of(lines[2].split(",")), limits);
+        return new User(lines[0], lines[1], lines[2].isEmpty() ? Set.of() : Set.of(lines[2].split(",")), limits, keys);
     }
 
     private static Role role(String[] lines) {
@@ -98,6 +106,7 @@ public final class RuleRecords {
         StringBuilder text =
                 new StringBuilder(user.name() + "\n" + user.verifier() + "\n" + String.join(",", user.roles()));
         user.limits().forEach((limit, value) -> text.append("\n" + limit + "=" + value));
+        user.accessKeys().forEach(key -> text.append("\n" + key.id() + " " + key.secret()));
         return text.toString();
     }
 }

@@ -160,6 +160,7 @@ public final class SessionGuard {
 
     /** Counts a new durable subscription as a destination: it holds messages like a queue, and outlives its consumers. */
     public void created(Subscription durable) {
+        if (durable.isGroup()) room.backlogs.remeasure(durable.destination()); // it may start with a backlog
         if (account.limit(UserLimit.DESTINATIONS) == 0) return;
         noteCreated(durable.id());
         createdDestinations(); // drops the note of a subscription that it has replaced

@@ -29,8 +29,35 @@ public sealed interface TopologyEntry extends Entry {
                     PatternCreated::decode)
             .since(FeatureLevel.V2);
 
+    EntryKind GROUP_CREATED = new EntryKind(
+                    120,
+                    "GROUP_CREATED",
+                    "subscriptionId 4, topicId 4, fromRetained 1, name, selector string: a consumer group, which is a shared durable"
+                            + " subscription without a clientId; it begins at the topic's retained messages, or at its end",
+                    GroupCreated::decode)
+            .since(FeatureLevel.V2);
+    EntryKind SELECTOR_CHANGED = new EntryKind(
+                    121,
+                    "SELECTOR_CHANGED",
+                    "subscriptionId 4, selector string: the backlog stays",
+                    SelectorChanged::decode)
+            .since(FeatureLevel.V2);
+    EntryKind DEFAULT_RETENTION_ENABLED = new EntryKind(
+                    122,
+                    "DEFAULT_RETENTION_ENABLED",
+                    "topicId 4: the topic has a retention unless its settings say otherwise",
+                    DefaultRetentionEnabled::decode)
+            .since(FeatureLevel.V2);
+
     List<EntryKind> KINDS = List.of(
-            DESTINATION_CREATED, DESTINATION_DELETED, SUBSCRIPTION_CREATED, SUBSCRIPTION_DELETED, PATTERN_CREATED);
+            DESTINATION_CREATED,
+            DESTINATION_DELETED,
+            SUBSCRIPTION_CREATED,
+            SUBSCRIPTION_DELETED,
+            PATTERN_CREATED,
+            GROUP_CREATED,
+            SELECTOR_CHANGED,
+            DEFAULT_RETENTION_ENABLED);
 
     /** A queue or topic exists from now on. A queue's one subscription has the queue's id. */
     record DestinationCreated(int destinationId, DestinationKind destinationKind, String name)
@@ -138,6 +165,59 @@ public sealed interface TopologyEntry extends Entry {
 
         static SubscriptionDeleted decode(ByteReader in) {
             return new SubscriptionDeleted(in.getInt());
+        }
+    }
+
+    /** A topic has a consumer group from now on. */
+    record GroupCreated(int subscriptionId, int topicId, boolean fromRetained, String name, String selector)
+            implements TopologyEntry {
+        @Override
+        public EntryKind kind() {
+            return GROUP_CREATED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(subscriptionId).putInt(topicId).putByte(fromRetained ? 1 : 0);
+            out.putShortString(name).putString(selector);
+        }
+
+        static GroupCreated decode(ByteReader in) {
+            return new GroupCreated(in.getInt(), in.getInt(), in.getByte() != 0, in.getShortString(), in.getString());
+        }
+    }
+
+    /** A durable subscription has another selector, which also applies to its backlog. */
+    record SelectorChanged(int subscriptionId, String selector) implements TopologyEntry {
+        @Override
+        public EntryKind kind() {
+            return SELECTOR_CHANGED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(subscriptionId).putString(selector);
+        }
+
+        static SelectorChanged decode(ByteReader in) {
+            return new SelectorChanged(in.getInt(), in.getString());
+        }
+    }
+
+    /** A topic keeps its messages for consumer groups that start later. */
+    record DefaultRetentionEnabled(int topicId) implements TopologyEntry {
+        @Override
+        public EntryKind kind() {
+            return DEFAULT_RETENTION_ENABLED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putInt(topicId);
+        }
+
+        static DefaultRetentionEnabled decode(ByteReader in) {
+            return new DefaultRetentionEnabled(in.getInt());
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationPattern;
@@ -30,6 +31,9 @@ public final class DestinationPolicy {
     private static final Map<DestinationSetting<?>, String> TRACE_TOPIC_DEFAULTS =
             Map.of(DestinationSettings.RETENTION_TIME, "3d", DestinationSettings.RETENTION_SIZE, "1GiB");
 
+    private static final Effective DEFAULT_RETENTION =
+            new Effective(DestinationSettings.RETENTION_TIME, "3d", "default for RocketMQ topics");
+
     private final BrokerSettings.Destinations configured;
     private final RunTimeSettings runTime;
     private final RuleIndex configuredRules;
@@ -43,6 +47,7 @@ public final class DestinationPolicy {
     private int sizeOfNextCleaning;
     private long changesSeen;
     private boolean pausesAny;
+    private Predicate<String> hasDefaultRetention = topic -> false;
 
     /** @param origin where the value comes from, in the words of an operator */
     public record Effective(DestinationSetting<?> setting, String text, String origin) {}
@@ -74,6 +79,21 @@ public final class DestinationPolicy {
                 .filter(rules -> rules.sets(setting))
                 .flatMap(rules -> rules.of(destination.isTopic(), destination.name()).stream())
                 .anyMatch(rule -> rule.values().containsKey(setting));
+    }
+
+    /** Whether neither a rule nor a broker-wide value sets this for the destination. */
+    public boolean isDefault(Destination destination, DestinationSetting<?> setting) {
+        return !configured.ofAll().containsKey(setting) && !hasRule(destination, setting);
+    }
+
+    /** @param topics tells by name which topics have a default retention */
+    public void defaultRetentionOf(Predicate<String> topics) {
+        hasDefaultRetention = topics;
+    }
+
+    /** Discards the cached values of a destination whose defaults have changed. */
+    public void invalidate(Destination destination) {
+        remembered.remove(destination);
     }
 
     /** Returns why a value cannot take effect for any destination that the pattern matches. */
@@ -195,6 +215,8 @@ public final class DestinationPolicy {
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
             String ofAll = configured.ofAll().get(setting);
             if (ofAll != null) found.put(setting, new Effective(setting, ofAll, "all destinations"));
+            else if (setting == DEFAULT_RETENTION.setting && isTopic && hasDefaultRetention.test(destination))
+                found.put(setting, DEFAULT_RETENTION);
             else found.put(setting, new Effective(setting, setting.defaultText(), "default"));
         }
         take(

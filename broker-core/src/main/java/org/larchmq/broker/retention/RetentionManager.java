@@ -58,6 +58,10 @@ public final class RetentionManager {
         this.shard = shard;
         this.policy = policy;
         this.quota = quota;
+        policy.defaultRetentionOf(name -> {
+            Destination topic = shard.state().find(true, name);
+            return topic != null && topic.hasDefaultRetention();
+        });
         this.nextWarningNanos = shard.clock().nanoTime();
     }
 
@@ -73,6 +77,7 @@ public final class RetentionManager {
 
     /** Starts or stops the retention of one destination. */
     public void applyTo(Destination destination) {
+        if (destination.hasDefaultRetention()) policy.invalidate(destination);
         boolean wanted = wantsRetention(destination);
         boolean differs = !destination.isGone() && wanted != (destination.retention() != null);
         if (wanted || differs) startTimer();
@@ -94,7 +99,8 @@ public final class RetentionManager {
     }
 
     private boolean isSet(Destination destination, DestinationSetting<Long> setting) {
-        return (policy.isSet(setting) || destination.isTraceTopic()) && policy.of(destination, setting) != NO_LIMIT;
+        return (policy.isSet(setting) || destination.isTraceTopic() || destination.hasDefaultRetention())
+                && policy.of(destination, setting) != NO_LIMIT;
     }
 
     private boolean tryToSwitch(Destination destination) {

@@ -36,7 +36,8 @@ abstract sealed class Expression {
     abstract int test(Evaluation evaluation);
 
     /** What is loaded first of all and tested only as a boolean property. */
-    abstract static sealed class Operand extends Expression permits Literal, Property, HeaderField, Sign, Arithmetic {
+    abstract static sealed class Operand extends Expression
+            permits Literal, Property, HeaderField, Sign, Arithmetic, StringConversion {
         @Override
         int test(Evaluation evaluation) {
             throw new AssertionError("not a condition: " + this);

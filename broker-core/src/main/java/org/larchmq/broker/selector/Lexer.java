@@ -15,6 +15,7 @@ final class Lexer {
 
     Lexer(String text) {
         this.text = text;
+        if (text.startsWith(Selector.CONVERT_STRINGS)) position = Selector.CONVERT_STRINGS.length();
     }
 
     Token next() {

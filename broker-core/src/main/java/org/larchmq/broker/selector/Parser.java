@@ -160,12 +160,19 @@ final class Parser {
         }
         boolean areLike = left.type() == right.type() || left.type() == Type.ANY || right.type() == Type.ANY;
         if (!areLike) throw wrong(at, left.type().text + " cannot be compared with " + right.type().text);
-        return counted(at, new Comparison(operator, left, right, newRegisters(2)));
+        boolean isOrdering = Comparison.isOrdering(operator);
+        return counted(
+                at,
+                new Comparison(
+                        operator,
+                        converted(left, isOrdering ? Type.NUMBER : right.type()),
+                        converted(right, isOrdering ? Type.NUMBER : left.type()),
+                        newRegisters(2)));
     }
 
     private Expression between(Token first, Expression operand, boolean negated) {
         Token operator = token;
-        number(first, operand);
+        Expression value = number(first, operand);
         advance();
         Token from = token;
         Expression lowest = number(from, sum());
@@ -173,7 +180,7 @@ final class Parser {
         advance();
         Token to = token;
         Expression highest = number(to, sum());
-        return counted(operator, new Between(operand, lowest, highest, negated, newRegisters(2)));
+        return counted(operator, new Between(value, lowest, highest, negated, newRegisters(2)));
     }
 
     private Expression in(Token first, Expression operand, boolean negated) {
@@ -244,11 +251,11 @@ final class Parser {
 
     private Expression arithmetic(Token first, Expression left, boolean isSum) {
         Token operator = token;
-        number(first, left);
+        Expression value = number(first, left);
         advance();
         Token second = token;
         Expression right = number(second, isSum ? product() : signed());
-        return counted(operator, new Arithmetic(operator.text().charAt(0), left, right, newRegisters(1)));
+        return counted(operator, new Arithmetic(operator.text().charAt(0), value, right, newRegisters(1)));
     }
 
     private Expression signed() {
@@ -324,8 +331,15 @@ final class Parser {
     }
 
     private Expression number(Token at, Expression expression) {
-        if (isNumeric(expression)) return expression;
+        if (isNumeric(expression)) return converted(expression, Type.NUMBER);
         throw wrong(at, "expected a number, found " + expression.type().text);
+    }
+
+    private Expression converted(Expression operand, Type wanted) {
+        boolean converts = operand instanceof Property
+                && (wanted == Type.NUMBER || wanted == Type.BOOLEAN)
+                && text.startsWith(Selector.CONVERT_STRINGS);
+        return converts ? new StringConversion(operand, wanted) : operand;
     }
 
     private void identifier(Token at, Expression operand, Token operator) {

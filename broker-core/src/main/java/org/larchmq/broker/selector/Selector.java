@@ -27,6 +27,9 @@ import org.larchmq.message.ProtocolException;
  * </ul>
  */
 public final class Selector {
+    /** A prefix, as in Artemis: string properties are parsed where the selector needs a number or a boolean. */
+    public static final String CONVERT_STRINGS = "convert_string_expressions:";
+
     /** Longest selector in encoded bytes. */
     public static final int MAX_TEXT_BYTES = 32 << 10;
 

@@ -146,6 +146,17 @@ public interface BrokerSession {
     /** Makes a temporary destination again that an earlier connection of the client had, under its name. */
     void restoreDestination(int requestId, DestinationKind kind, String name);
 
+    /** Prepares a topic for a client whose protocol has consumer groups. Opens no handle. */
+    void prepareTopic(int requestId, String name, TopicUse use);
+
+    /** What {@link #prepareTopic} does. */
+    enum TopicUse {
+        /** Checks that the client may use the topic, and that it exists or would be created. Changes nothing. */
+        LOOK_UP,
+        /** Creates the topic if it is missing, and enables its default retention, from which later groups start. */
+        PUBLISH
+    }
+
     /** Closes the handle that {@link #openDestination} has made. */
     void closeDestination(int destination);
 

@@ -48,7 +48,22 @@ public record ConsumerRequest(
         /** As {@link #ACKNOWLEDGED}, and several sessions work at a time: they get one message of each key at a time. */
         LENT,
         /** They are settled when they are sent: for a consumer that nobody else could get the messages of. */
-        UNTRACKED
+        UNTRACKED,
+        /** As {@link #ACKNOWLEDGED}, and messages without a group are ordered by their {@link org.larchmq.message.ImplicitGroup}. */
+        ORDERED
+    }
+
+    /**
+     * Where a new consumer group starts. A group is a global shared durable subscription whose selector is that of its latest
+     * consumer: a different selector neither fails nor deletes the backlog.
+     */
+    public enum GroupStart {
+        /** Not a group. */
+        NONE,
+        /** At the oldest retained message. */
+        EARLIEST,
+        /** At the end if the topic has another durable subscription and no longer retains its first message; otherwise as {@link #EARLIEST}. */
+        AUTO
     }
 
     /**
@@ -82,8 +97,23 @@ public record ConsumerRequest(
             boolean shared,
             boolean noLocal,
             Optional<String> resumeToken,
-            boolean global) {
+            boolean global,
+            GroupStart groupStart) {
         public static final Terms PLAIN = new Terms("", false, false, false);
+
+        public static Terms ofGroup(String name, GroupStart start) {
+            return new Terms(name, true, true, false, Optional.empty(), true, start);
+        }
+
+        public Terms(
+                String name,
+                boolean durable,
+                boolean shared,
+                boolean noLocal,
+                Optional<String> resumeToken,
+                boolean global) {
+            this(name, durable, shared, noLocal, resumeToken, global, GroupStart.NONE);
+        }
 
         public Terms(String name, boolean durable, boolean shared, boolean noLocal, boolean global) {
             this(name, durable, shared, noLocal, Optional.empty(), global);

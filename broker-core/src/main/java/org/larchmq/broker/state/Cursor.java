@@ -205,4 +205,10 @@ public final class Cursor {
         cursor.backOffs.decode(in);
         return cursor;
     }
+
+    Cursor copy() {
+        ByteWriter out = new ByteWriter(64);
+        encode(out);
+        return decode(new ByteReader(out.toByteBuffer()));
+    }
 }

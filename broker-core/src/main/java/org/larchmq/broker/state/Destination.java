@@ -24,12 +24,13 @@ public final class Destination {
     public static final String TRACE_TOPIC = "$larchmq.trace";
 
     /** Added to the kind in a record. */
-    private static final int PATTERN_FLAG = 0x80;
+    private static final int PATTERN_FLAG = 0x80, DEFAULT_RETENTION_FLAG = 0x40;
 
     private final int id;
     private final DestinationKind kind;
     private final String name;
     private final boolean isPattern;
+    private boolean hasDefaultRetention;
     private final Lane[] lanes = new Lane[PRIORITIES];
     private final List<Subscription> subscriptions = new ArrayList<>(1);
     private final Earnings.Account earned = new Earnings.Account();
@@ -57,14 +58,32 @@ public final class Destination {
 
     /** Writes what is known of the destination itself: id 4, kind 1, name. Subscriptions and lanes have their own records. */
     void encode(ByteWriter out) {
-        out.putInt(id).putByte(kind.number() | (isPattern ? PATTERN_FLAG : 0)).putShortString(name);
+        out.putInt(id)
+                .putByte(kind.number()
+                        | (isPattern ? PATTERN_FLAG : 0)
+                        | (hasDefaultRetention ? DEFAULT_RETENTION_FLAG : 0))
+                .putShortString(name);
     }
 
     static Destination decode(ByteReader in) {
         int id = in.getInt();
         int kind = in.getUnsignedByte();
-        return new Destination(
-                id, DestinationKind.of(kind & ~PATTERN_FLAG), in.getShortString(), (kind & PATTERN_FLAG) != 0);
+        Destination decoded = new Destination(
+                id,
+                DestinationKind.of(kind & ~(PATTERN_FLAG | DEFAULT_RETENTION_FLAG)),
+                in.getShortString(),
+                (kind & PATTERN_FLAG) != 0);
+        decoded.hasDefaultRetention = (kind & DEFAULT_RETENTION_FLAG) != 0;
+        return decoded;
+    }
+
+    /** Whether this topic retains messages for later consumer groups, unless its settings say otherwise. */
+    public boolean hasDefaultRetention() {
+        return hasDefaultRetention;
+    }
+
+    void enableDefaultRetention() {
+        hasDefaultRetention = true;
     }
 
     public int id() {

@@ -11,7 +11,7 @@ import org.larchmq.store.queue.ConsumeQueue;
  * <pre>
  * destination: {@link Destination#encode its own record},
  *              subscriptions 4 (durable ones of a topic), per subscription:
- *              id 4, flags 1 (1 shared, 2 no local), clientId name, name, selector string, beganAt 8
+ *              id 4, flags 1 (1 shared, 2 no local, 4 group), clientId name, name, selector string, beganAt 8
  *              lanes 1, per lane:
  *              priority 1, volatileLostBelow 8,
  *              queue: size 4 and the consume queue's own snapshot (catalog), or -1 and endOffset 8 (log segment),
@@ -23,7 +23,7 @@ import org.larchmq.store.queue.ConsumeQueue;
  * </pre>
  */
 final class DestinationRecords {
-    private static final int SHARED = 1, NO_LOCAL = 2;
+    private static final int SHARED = 1, NO_LOCAL = 2, GROUP = 4;
 
     private final Topology topology;
     private final Queues queues;
@@ -64,7 +64,10 @@ final class DestinationRecords {
         for (Subscription subscription : destination.subscriptions()) {
             if (!subscription.isDurable()) continue;
             SubscriptionTerms terms = subscription.terms();
-            out.putInt(subscription.id()).putByte((terms.shared() ? SHARED : 0) | (terms.noLocal() ? NO_LOCAL : 0));
+            out.putInt(subscription.id())
+                    .putByte((terms.shared() ? SHARED : 0)
+                            | (terms.noLocal() ? NO_LOCAL : 0)
+                            | (subscription.isGroup() ? GROUP : 0));
             out.putShortString(terms.owner()).putShortString(terms.name()).putString(terms.selector());
             out.putLong(subscription.beganAt());
             count++;
@@ -84,7 +87,9 @@ final class DestinationRecords {
                     (flags & SHARED) != 0,
                     (flags & NO_LOCAL) != 0,
                     in.getString());
-            topology.restore(Subscription.ofTopic(id, destination, terms, in.getLong()));
+            Subscription subscription = Subscription.ofTopic(id, destination, terms, in.getLong());
+            if ((flags & GROUP) != 0) subscription.markAsGroup();
+            topology.restore(subscription);
         }
     }
 

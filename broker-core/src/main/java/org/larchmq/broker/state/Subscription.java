@@ -10,13 +10,14 @@ import org.larchmq.broker.journal.OffsetRanges;
 public final class Subscription {
     private final int id;
     private final Destination destination;
-    private final SubscriptionTerms terms;
+    private SubscriptionTerms terms;
     private final boolean durable;
     private long beganAt;
     private final Cursor[] logged = new Cursor[Destination.PRIORITIES];
     private final Cursor[] inMemory = new Cursor[Destination.PRIORITIES];
     private Interest<?> interest;
     private boolean gone;
+    private boolean isGroup;
 
     private Subscription(int id, Destination destination, SubscriptionTerms terms, boolean durable, long beganAt) {
         this.id = id;
@@ -45,6 +46,32 @@ public final class Subscription {
     /** Whether it is the hidden subscription of a {@link Retention}, which has no messages in memory. */
     public boolean isRetention() {
         return destination.retention() != null && destination.retention().subscription() == this;
+    }
+
+    /** Whether it was created as a consumer group, which has RocketMQ's redelivery defaults. */
+    public boolean isGroup() {
+        return isGroup;
+    }
+
+    void markAsGroup() {
+        isGroup = true;
+    }
+
+    void changeSelector(String selector) {
+        terms = new SubscriptionTerms(
+                terms.owner(), terms.name(), terms.durable(), terms.shared(), terms.noLocal(), selector);
+    }
+
+    /** Makes the topic's retained messages the backlog of a new subscription. */
+    void startAtRetained() {
+        if (destination.retention() == null) return;
+        for (Lane lane : destination.lanes()) {
+            logged[lane.priority()] = destination
+                    .retention()
+                    .subscription()
+                    .logged(lane.priority())
+                    .copy();
+        }
     }
 
     /** After a seek, delayed messages are delivered even if they were sent before the subscription was created. */

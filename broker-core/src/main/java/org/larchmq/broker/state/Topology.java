@@ -78,9 +78,41 @@ final class Topology implements StatePart {
             directory.markChanged(topic);
         } else if (entry instanceof SubscriptionDeleted deleted) {
             end(directory.subscriptions().find(deleted.subscriptionId()));
+        } else if (entry instanceof TopologyEntry.GroupCreated created) {
+            addGroup(physicalOffset, created);
+        } else if (entry instanceof TopologyEntry.SelectorChanged changed) {
+            changeSelector(changed);
+        } else if (entry instanceof TopologyEntry.DefaultRetentionEnabled enabled) {
+            enableDefaultRetention(enabled.topicId());
         } else {
             throw ShardState.noRule(entry);
         }
+    }
+
+    private void addGroup(long physicalOffset, TopologyEntry.GroupCreated entry) {
+        var terms = new TopologyEntry.Terms("", entry.name(), true, false, entry.selector());
+        apply(physicalOffset, new SubscriptionCreated(entry.subscriptionId(), entry.topicId(), terms));
+        Subscription group = subscription(entry.subscriptionId());
+        if (group == null) return;
+        group.markAsGroup();
+        group.acceptEarlierDelayed();
+        if (entry.fromRetained()) group.startAtRetained();
+    }
+
+    private void changeSelector(TopologyEntry.SelectorChanged entry) {
+        Subscription subscription = subscription(entry.subscriptionId());
+        if (subscription == null || !subscription.terms().durable()) return;
+        directory.subscriptions().remove(subscription);
+        subscription.changeSelector(entry.selector());
+        directory.subscriptions().add(subscription);
+        directory.markChanged(subscription.destination());
+    }
+
+    private void enableDefaultRetention(int topicId) {
+        Destination topic = directory.find(topicId);
+        if (topic == null || !topic.isTopic()) return;
+        topic.enableDefaultRetention();
+        directory.markChanged(topic);
     }
 
     /** @param subscription null for none */

@@ -1,7 +1,9 @@
 package org.larchmq.broker.topology;
 
 import java.util.function.Consumer;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.TopologyEntry.DefaultRetentionEnabled;
 import org.larchmq.broker.journal.TopologyEntry.DestinationCreated;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
@@ -32,6 +34,11 @@ public final class Destinations {
     public Destination open(DestinationKind kind, String name) {
         Destination existing = state.find(kind.isTopic(), Names.checkName(name));
         if (existing != null) return existing;
+        checkCreatable(kind, name);
+        return create(kind, name);
+    }
+
+    void checkCreatable(DestinationKind kind, String name) {
         if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         if (!settings.destinations().createOnFirstUse()) {
             throw new ProtocolException(
@@ -40,7 +47,13 @@ public final class Destinations {
                             + "' does not exist, and destinations.createOnFirstUse is off");
         }
         checkCount();
-        return create(kind, name);
+    }
+
+    void enableDefaultRetention(Destination topic) {
+        if (topic.hasDefaultRetention() || topic.kind().isTemporary()) return;
+        journal.require(FeatureLevel.V2, "retention");
+        journal.append(new DefaultRetentionEnabled(topic.id()));
+        whenCreated.accept(topic);
     }
 
     static ProtocolException noTemporary(String name) {
@@ -74,7 +87,7 @@ public final class Destinations {
         return state.destination(id);
     }
 
-    /** @param listener told of each new permanent destination, before its first message */
+    /** @param listener told of each new permanent destination, before its first message, and when its defaults change */
     public void onCreated(Consumer<Destination> listener) {
         whenCreated = listener;
     }

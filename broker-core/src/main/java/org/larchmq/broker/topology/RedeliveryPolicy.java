@@ -2,10 +2,13 @@ package org.larchmq.broker.topology;
 
 import org.larchmq.broker.delivery.RedeliveryRules;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.DestinationSettings.Exhausted;
 import org.larchmq.broker.settings.DestinationSettings.Ordering;
+import org.larchmq.broker.settings.RedeliveryDelays;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
 
 /** What is set for redelivery. A queue never forwards to itself. */
 public final class RedeliveryPolicy implements RedeliveryRules {
@@ -15,6 +18,12 @@ public final class RedeliveryPolicy implements RedeliveryRules {
     private static final long FIRST_DELAY_BEYOND_MILLIS = 100;
     private static final long LONGEST_DELAY_BEYOND_MILLIS = 60_000;
     private static final int MOST_DOUBLINGS = 10;
+
+    /** Consumer groups retry 16 times, along RocketMQ's delay levels. */
+    private static final int GROUP_MAX_DELIVERIES = 17;
+
+    private static final RedeliveryDelays GROUP_DELAYS = DestinationSettings.REDELIVERY_DELAYS.read(
+            "1s, 5s, 10s, 30s, 1min, 2min, 3min, 4min, 5min, 6min, 7min, 8min, 9min, 10min, 20min, 30min, 1h, 2h");
 
     private final DestinationPolicy policy;
     private final Destinations destinations;
@@ -29,6 +38,24 @@ public final class RedeliveryPolicy implements RedeliveryRules {
         if (isQueue(destination, policy.of(destination, DestinationSettings.DEAD_LETTER_QUEUE)))
             return Integer.MAX_VALUE;
         return policy.of(destination, DestinationSettings.MAX_DELIVERIES);
+    }
+
+    @Override
+    public int maxDeliveries(Subscription subscription) {
+        return hasGroupDefault(subscription, DestinationSettings.MAX_DELIVERIES)
+                ? GROUP_MAX_DELIVERIES
+                : maxDeliveries(subscription.destination());
+    }
+
+    private boolean hasGroupDefault(Subscription subscription, DestinationSetting<?> setting) {
+        return subscription.isGroup() && policy.isDefault(subscription.destination(), setting);
+    }
+
+    @Override
+    public long delayMillis(Subscription subscription, int attempts) {
+        return hasGroupDefault(subscription, DestinationSettings.REDELIVERY_DELAYS)
+                ? GROUP_DELAYS.after(attempts)
+                : delayMillis(subscription.destination(), attempts);
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession.TopicUse;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
@@ -157,6 +158,27 @@ public final class SessionDestinations {
         if (kind.isTemporary() || guard.allows(Permission.SEND, kind, name)) return Permission.SEND;
         if (guard.allows(Permission.CREATE, kind, name)) return Permission.CREATE;
         return guard.allows(Permission.DELETE, kind, name) ? Permission.DELETE : Permission.SEND;
+    }
+
+    public void prepareTopic(int requestId, String name, TopicUse use) {
+        try {
+            Permission permission = useOf(DestinationKind.TOPIC, Names.checkName(name));
+            if (use == TopicUse.PUBLISH) {
+                topology.destinations()
+                        .enableDefaultRetention(resolve(
+                                permission == Permission.CREATE ? permission : Permission.SEND,
+                                DestinationKind.TOPIC,
+                                name));
+            } else {
+                if (!guard.allows(Permission.CONSUME, DestinationKind.TOPIC, name))
+                    guard.require(permission, DestinationKind.TOPIC, name);
+                if (state.find(true, name) == null) topology.destinations().checkCreatable(DestinationKind.TOPIC, name);
+            }
+            cycle.doneWhenCommitted(client.output(), requestId);
+            cycle.schedule();
+        } catch (ProtocolException e) {
+            refuse(requestId, e.code(), e.getMessage());
+        }
     }
 
     public void restore(int requestId, DestinationKind kind, String name) {

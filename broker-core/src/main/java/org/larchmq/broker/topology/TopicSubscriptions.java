@@ -3,12 +3,17 @@ package org.larchmq.broker.topology;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.journal.TopologyEntry.GroupCreated;
+import org.larchmq.broker.journal.TopologyEntry.SelectorChanged;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
 import org.larchmq.broker.journal.TopologyEntry.Terms;
+import org.larchmq.broker.selector.Selector;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PreparedBranch;
@@ -75,6 +80,7 @@ public final class TopicSubscriptions {
                 client.subscriptionOwner(asked.global()), asked.name(), asked.durable(), shared, noLocal, selector);
         Subscription existing = state.findSubscription(terms.durable(), terms.owner(), terms.name());
         if (terms.durable()) checkSelector(selector, existing);
+        if (asked.groupStart() != GroupStart.NONE) return openGroup(topic, terms, existing, asked.groupStart());
         if (existing == null) {
             if (terms.durable()) checkCount();
             return create(topic, terms, token);
@@ -90,6 +96,31 @@ public final class TopicSubscriptions {
         checkNotHeldByBranch(existing);
         if (!terms.durable()) end(existing);
         return create(topic, terms, token); // one entry ends the durable one that is there, and makes the other
+    }
+
+    private Subscription openGroup(
+            Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
+        journal.require(FeatureLevel.V2, "a consumer group");
+        if (existing == null) {
+            checkCount();
+            int id = state.nextId();
+            journal.append(
+                    new GroupCreated(id, topic.id(), startsAtRetained(topic, start), terms.name(), terms.selector()));
+            return made(state.durableSubscription(id));
+        }
+        if (existing.destination() != topic) throw inUse(existing, "it belongs to another topic");
+        if (!existing.terms().selector().equals(terms.selector())) {
+            journal.append(new SelectorChanged(existing.id(), terms.selector()));
+            dispatcher.feed(existing).selectorChanged();
+        }
+        return existing;
+    }
+
+    private static boolean startsAtRetained(Destination topic, GroupStart start) {
+        if (topic.retention() == null) return false;
+        return start == GroupStart.EARLIEST
+                || topic.subscriptions().stream().noneMatch(Subscription::isDurable)
+                || topic.lanes().stream().allMatch(lane -> topic.retention().retains(lane.priority(), 0));
     }
 
     private static void checkRequest(Client client, Destination topic, ConsumerRequest.Terms asked) {
@@ -114,6 +145,8 @@ public final class TopicSubscriptions {
 
     /** @param existing the subscription of the same name; null for none */
     private void checkSelector(String selector, Subscription existing) {
+        if (selector.startsWith(Selector.CONVERT_STRINGS))
+            journal.require(FeatureLevel.V2, "a durable selector with " + Selector.CONVERT_STRINGS);
         int more = selector.length()
                 - (existing == null ? 0 : existing.terms().selector().length());
         if (more <= 0 || state.durableSelectorChars() + more <= MAX_DURABLE_SELECTOR_CHARS) return;

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.access.AccessKey;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
@@ -49,7 +50,8 @@ class RuleRecordsTest {
             Map<UserLimit, Long> limits = new HashMap<>();
             for (UserLimit limit : UserLimit.values()) limits.put(limit, random.nextInt(2) * Long.MAX_VALUE);
             User user = new User(name, random.nextBoolean() ? "" : "a=:b==", Set.copyOf(some(roles, random)), limits);
-            rules = rules.withUser(name, before -> user);
+            rules = rules.withUser(
+                    name, before -> random.nextBoolean() ? user : user.withAccessKeys(List.of(AccessKey.generate())));
         }
         return rules;
     }

@@ -172,6 +172,9 @@ public final class EntrySamples {
                         List.of(new DestinationFingerprint(7, new Fingerprint(-1, 2)))),
                 new MessageStored().set(7, 0, 42, false, null, message(0, 4)).withFingerprint(new Fingerprint(-1, 2)),
                 new TopologyEntry.PatternCreated(9, "a.>"),
+                new TopologyEntry.GroupCreated(10, 9, true, "billing@orders", "a > 3"),
+                new TopologyEntry.SelectorChanged(10, "a > 4"),
+                new TopologyEntry.DefaultRetentionEnabled(9),
                 new MessageStored()
                         .set(7, 0, 42, false, "c", message(0, 4))
                         .withFanOut(new FanOut("a.b", List.of(new FirstOffset(9, 4, 5)))));

@@ -507,7 +507,7 @@ public final class SimulatedClient implements SessionOutput {
         return !gone && !(waiting.isEmpty() && sends.isEmpty());
     }
 
-    private int request(Consumer<Reply> then) {
+    public int request(Consumer<Reply> then) {
         waiting.put(nextRequest, then);
         return nextRequest++;
     }

@@ -21,7 +21,7 @@ public final class Worker {
     private int reported;
     private long transactions;
 
-    Worker(SimulatedBroker broker) {
+    public Worker(SimulatedBroker broker) {
         this.broker = broker;
         this.client = broker.connect();
     }

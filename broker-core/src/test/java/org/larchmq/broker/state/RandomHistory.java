@@ -30,6 +30,7 @@ import org.larchmq.broker.journal.SettlementEntry.DeliveryReserved;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.journal.ShardEntry.CleanlyStopped;
 import org.larchmq.broker.journal.ShardEntry.EpochStarted;
+import org.larchmq.broker.journal.TopologyEntry;
 import org.larchmq.broker.journal.TopologyEntry.DestinationDeleted;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
 import org.larchmq.broker.journal.TransactionEntry.TransactionCommitted;
@@ -102,7 +103,16 @@ final class RandomHistory {
             return;
         }
         Destination topic = destination();
-        if (topic.isTopic()) shard.durable(topic, "subscription " + state.nextId());
+        if (!topic.isTopic()) return;
+        int id = state.nextId();
+        if (id % 2 == 0) {
+            shard.durable(topic, "subscription " + id);
+            return;
+        }
+        shard.apply(new TopologyEntry.DefaultRetentionEnabled(topic.id()));
+        shard.apply(new TopologyEntry.GroupCreated(id, topic.id(), true, "group " + id, ""));
+        shard.apply(
+                new TopologyEntry.SelectorChanged(topic.subscriptions().get(0).id(), "a > " + id));
     }
 
     private void delete() {

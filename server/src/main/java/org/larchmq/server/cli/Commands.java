@@ -48,6 +48,7 @@ final class Commands {
             "logs",
             "config",
             "user",
+            "accesskey",
             "role",
             "permission",
             "tls",
@@ -102,6 +103,9 @@ final class Commands {
             case "context" -> Optional.of(new ContextCommand());
             case "config" -> Optional.of(new ConfigCommand());
             case "user" -> Optional.of(new UserCommand());
+            case "accesskey" ->
+                Optional.of(OperationCommand.named(
+                        name, "Create, list and delete the access keys of RocketMQ clients.", arguments));
             case "role" -> Optional.of(new RoleCommand());
             case "permission" -> Optional.of(new PermissionCommand());
             case "tls" ->

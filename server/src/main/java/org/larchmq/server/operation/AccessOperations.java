@@ -220,12 +220,12 @@ public final class AccessOperations {
         return outcome;
     }
 
-    private static Outcome remove(Call call, String what, UnaryOperator<AccessRules> removal) {
+    static Outcome remove(Call call, String what, UnaryOperator<AccessRules> removal) {
         removal.apply(call.rules()); // refuses what cannot be removed
         return call.isDryRun() ? Outcome.of("Would remove " + what) : change(call, "Removed " + what, removal);
     }
 
-    private static Outcome change(Call call, String summary, UnaryOperator<AccessRules> change) {
+    static Outcome change(Call call, String summary, UnaryOperator<AccessRules> change) {
         call.services().node().administrator(); // only the leader of a cluster can store rules
         Node.await(call.services().access().change(change).exceptionally(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

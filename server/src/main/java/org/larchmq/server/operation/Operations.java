@@ -16,7 +16,8 @@ public final class Operations {
                     PendingOperations.all(),
                     TransferOperations.all(),
                     ClusterOperations.all(),
-                    AccessOperations.all())
+                    AccessOperations.all(),
+                    AccessKeyOperations.all())
             .flatMap(List::stream)
             .toList();
 

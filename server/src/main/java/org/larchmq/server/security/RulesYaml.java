@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.larchmq.broker.access.AccessKey;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.Role;
@@ -34,7 +35,7 @@ final class RulesYaml {
     private static final int MAX_CHARACTERS = 64 << 20;
     private static final String HEADING = """
             # LarchMQ users, roles and permissions, kept with `larchmq user`, `larchmq role` and `larchmq permission`.
-            # Keep it private: whoever can read it can try passwords.
+            # Keep it private: whoever can read it can try passwords and use the access keys.
             """;
 
     private RulesYaml() {}
@@ -116,7 +117,7 @@ final class RulesYaml {
         try {
             if (node instanceof String hash)
                 return User.named(name).withVerifier(converted(hash).text());
-            Map<String, Object> fields = section(node, "a user", "verifier", "roles", "limits");
+            Map<String, Object> fields = section(node, "a user", "verifier", "roles", "limits", "accessKeys");
             Map<UserLimit, Long> limits = new HashMap<>();
             section(fields.get("limits"), "limits")
                     .forEach((key, value) -> limits.put(
@@ -128,7 +129,11 @@ final class RulesYaml {
                             ? ""
                             : ScramVerifier.parse(verifier.toString()).text(),
                     Set.copyOf(list(fields.get("roles"))),
-                    limits);
+                    limits,
+                    section(fields.get("accessKeys"), "accessKeys").entrySet().stream()
+                            .map(key ->
+                                    new AccessKey(key.getKey(), key.getValue() instanceof String secret ? secret : ""))
+                            .toList());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("at user '" + name + "', " + e.getMessage(), e);
         }
@@ -168,6 +173,9 @@ final class RulesYaml {
         Map<String, Long> limits = new LinkedHashMap<>();
         user.limits().forEach((limit, value) -> limits.put(limit.toString(), value));
         if (!limits.isEmpty()) fields.put("limits", limits);
+        Map<String, String> keys = new LinkedHashMap<>();
+        user.accessKeys().forEach(key -> keys.put(key.id(), key.secret()));
+        if (!keys.isEmpty()) fields.put("accessKeys", keys);
         return fields;
     }
 }

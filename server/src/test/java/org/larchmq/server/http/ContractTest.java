@@ -229,6 +229,12 @@ class ContractTest {
                 .containsEntry("allowed", true);
         for (String list : List.of("user/list", "role/list", "permission/list", "audit")) first(list);
         ok("permission/revoke", "role", "shop", "permissions", "send", "pattern", "orders.#");
+        Map<String, Object> key = ok("accesskey/create", "user", "ann");
+        ok("user/set", "user", "ann", "password", "another");
+        assertThat(first("accesskey/list")).isEqualTo(Map.of("accessKey", key.get("accessKey"), "user", "ann"));
+        for (String list : List.of("user/list", "audit"))
+            assertThat(ok(list).toString()).doesNotContain((String) key.get("secretKey"));
+        ok("accesskey/delete", "accessKey", key.get("accessKey"));
         ok("user/remove", "user", "ann");
         ok("role/remove", "role", "shop");
         ok("login", "ticket", ok("console").get("token"));

@@ -49,6 +49,7 @@ class OperationMatrixTest {
             operator |              | destination set, destination unset, message dead, message redrive, job cancel
             operator |              | subscription delete, connection close, schedule cancel, schedule move, keys list, keys retry
             operator |              | keys deadletter, transactions commit, transactions rollback, transactions forget
+            admin    |              | accesskey list, accesskey create, accesskey delete
             admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
             admin    |              | permission list, permission grant, permission revoke, permission test
             admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade

@@ -1,0 +1,32 @@
+package org.larchmq.message;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The order of messages without a JMSXGroupID, for consumers that ask for one. A RocketMQ producer reveals only a queue number,
+ * whether it chose the number by key or in turn, so that number must not constrain other consumers.
+ */
+@NullMarked
+public final class ImplicitGroup {
+    /** An int property. A message without it is in queue 0. */
+    public static final String PROPERTY = "JMS_LARCH_QUEUE_ID";
+
+    private static final byte[] NAME = Utf8.encode(PROPERTY);
+
+    private ImplicitGroup() {}
+
+    /** Returns the name under which an encoded message's implicit group is hashed and listed. */
+    public static String nameOf(ByteBuffer message, int at) {
+        return "$queue-" + queueId(message, at);
+    }
+
+    private static int queueId(ByteBuffer message, int at) {
+        ByteReader in = new ByteReader();
+        try {
+            return Values.findProperty(message, at, NAME, in) && in.getUnsignedByte() == Values.INT ? in.getInt() : 0;
+        } catch (ProtocolException malformed) {
+            return 0;
+        }
+    }
+}
