@@ -32,6 +32,7 @@ class ArchitectureTest {
             "policy",
             "commit",
             "sharding",
+            "ownership",
             "trace",
             "deadletter",
             "order",
@@ -39,6 +40,7 @@ class ArchitectureTest {
             "backlog",
             "guard",
             "topology",
+            "subscription",
             "schedule",
             "find",
             "retention",
@@ -50,6 +52,7 @@ class ArchitectureTest {
             "upkeep",
             "query",
             "bulk",
+            "placement",
             "administration",
             "shard");
 
@@ -176,6 +179,7 @@ class ArchitectureTest {
                         "org.larchmq.broker.session",
                         "org.larchmq.broker.access",
                         "org.larchmq.message",
+                        "org.larchmq.routing",
                         "java..",
                         "org.jspecify..")
                 .check(classes);

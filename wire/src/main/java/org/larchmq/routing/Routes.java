@@ -114,7 +114,9 @@ public final class Routes {
         if (kind == DestinationKind.QUEUE && localQueues.contains(name)) return shardNames();
         Set<String> readers = new TreeSet<>(SHARD_ORDER);
         for (Route route : sources(kind, name)) route.addReaders(readers);
-        return List.copyOf(readers);
+        // a rule names a shard that was removed by force until its drain is complete
+        readers.retainAll(shardNames());
+        return readers.isEmpty() ? List.of(MAIN) : List.copyOf(readers);
     }
 
     /** Returns the routes by which messages reach a consumer: one, or for a wildcard one per rule that overlaps it. */

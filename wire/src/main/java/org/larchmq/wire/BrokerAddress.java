@@ -22,6 +22,15 @@ public record BrokerAddress(String host, int port) {
         if (port < 1 || port > 65_535) throw ProtocolException.malformed(port + " is not a port of 1 to 65535");
     }
 
+    /** The inverse of {@link #toString}. */
+    public static BrokerAddress parse(String text) {
+        int colon = text.lastIndexOf(':');
+        if (colon < 0 || !text.substring(colon + 1).matches("\\d{1,5}"))
+            throw ProtocolException.malformed("'" + text + "' is not host:port");
+        return new BrokerAddress(
+                text.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(text.substring(colon + 1)));
+    }
+
     private static boolean hasGaps(String host) {
         return host.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c));
     }

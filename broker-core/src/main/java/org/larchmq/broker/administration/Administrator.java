@@ -13,6 +13,7 @@ import org.larchmq.broker.delivery.Redeliveries;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.find.Finder;
+import org.larchmq.broker.placement.PlacementAdmin;
 import org.larchmq.broker.query.Ages;
 import org.larchmq.broker.query.BranchListing;
 import org.larchmq.broker.query.Census;
@@ -57,6 +58,7 @@ public final class Administrator {
     private final Timings timings;
     private final KeyAdministration keys;
     private final Changes changes;
+    private final PlacementAdmin placement;
     private final long memoryLimitBytes;
 
     public Administrator(
@@ -65,10 +67,12 @@ public final class Administrator {
             Dispatcher dispatcher,
             BrokerDoor door,
             Timings timings,
+            PlacementAdmin placement,
             long memoryLimitBytes) {
         this.rooms = rooms;
         this.shard = rooms.shard();
         this.timings = timings;
+        this.placement = placement;
         this.memoryLimitBytes = memoryLimitBytes;
         Slices slices = new Slices(shard);
         Ages ages = new Ages(shard);
@@ -126,6 +130,10 @@ public final class Administrator {
 
     public DelayedListing delayed() {
         return delayed;
+    }
+
+    public PlacementAdmin placement() {
+        return placement;
     }
 
     public Changes changes() {

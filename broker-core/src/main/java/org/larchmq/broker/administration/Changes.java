@@ -13,6 +13,8 @@ import org.larchmq.broker.delivery.KeyAdministration;
 import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.send.MessageImporter;
@@ -30,6 +32,7 @@ import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -41,6 +44,7 @@ public final class Changes {
 
     private final Rooms rooms;
     private final ShardState state;
+    private final Ownership ownership;
     private final CommitCycle cycle;
     private final Sessions sessions;
     private final Dispatcher dispatcher;
@@ -50,6 +54,7 @@ public final class Changes {
 
     Changes(Rooms rooms, Sessions sessions, Dispatcher dispatcher, KeyAdministration keys, BrokerDoor door) {
         this.rooms = rooms;
+        this.ownership = rooms.topology().ownership();
         this.state = rooms.shard().state();
         this.cycle = rooms.shard().cycle();
         this.sessions = sessions;
@@ -57,12 +62,15 @@ public final class Changes {
         this.keys = keys;
         this.door = door;
         this.importer = new MessageImporter(
-                rooms.sends(), rooms.topology().destinations(), rooms.guard().backlogs());
+                rooms.sends(), rooms.topology().destinations(), rooms.guard().backlogs(), ownership);
     }
 
     /** Creates a destination; false when it exists already. */
     public CompletableFuture<Boolean> create(boolean isTopic, String name) {
-        return committed(() -> rooms.topology().destinations().declare(isTopic, name));
+        return committed(() -> {
+            ownership.requireReader(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
+            return rooms.topology().destinations().declare(isTopic, name);
+        });
     }
 
     /** Deletes a destination that nobody uses; returns how many messages it had. */
@@ -88,6 +96,9 @@ public final class Changes {
 
     /** Deletes a durable subscription that nobody uses; returns how many messages it had. */
     public CompletableFuture<Long> unsubscribe(String client, String name, boolean dryRun) {
+        SubscriptionName subscription = new SubscriptionName(client, name);
+        if (ownership.definition(subscription) != null)
+            return rooms.subscriptions().delete(subscription, dryRun);
         return committed(() -> {
             long messages =
                     rooms.topology().subscriptions().findUnused(client, name).unsettled();
@@ -112,21 +123,23 @@ public final class Changes {
      */
     public CompletableFuture<Answer> pause(boolean isTopic, String name, boolean paused, boolean mayUseReserve) {
         return done(() -> {
-            Destination destination = Listings.find(state, isTopic, name);
+            // main holds the settings also of destinations that exist only on other shards
+            Destination destination =
+                    ownership.isSharded() ? state.find(isTopic, name) : Listings.find(state, isTopic, name);
             if (DestinationPattern.hasWildcard(name)) {
-                throw new IllegalArgumentException(destination
+                throw new IllegalArgumentException((isTopic ? "topic '" : "queue '") + name + "'"
                         + " has a wildcard in its name, so it cannot be paused individually; set 'paused' for a"
                         + " pattern with 'larchmq destination set'");
             }
             SettingChanges settings = rooms.settings();
             String pattern = Views.address(isTopic, name);
             String setting = DestinationSettings.PAUSED.name();
-            if (settings.policy().isPaused(destination) == paused) return;
-            dispatcher.pauses().settingsChanged(destination);
+            if (settings.policy().isPaused(isTopic, name) == paused) return;
+            if (destination != null) dispatcher.pauses().settingsChanged(destination);
             if (settings.current().getOrDefault(pattern, Map.of()).containsKey(setting))
                 settings.unset(pattern, setting);
             else if (!mayUseReserve) settings.checkRoomOutsideReserve();
-            if (settings.policy().isPaused(destination) != paused)
+            if (settings.policy().isPaused(isTopic, name) != paused)
                 settings.set(pattern, setting, Boolean.toString(paused));
         });
     }
@@ -140,17 +153,25 @@ public final class Changes {
 
     /** Makes one step of a change of many messages; see {@link MessageChanges#run}. */
     public CompletableFuture<MessageChanges.Step> messages(MessageChanges.Request request, String from, int most) {
-        return committed(
-                () -> new MessageChanges(state, dispatcher, rooms.guard().backlogs()).run(request, from, most));
+        return committed(() -> {
+            if (!request.target().isEmpty()) ownership.requireStorable(DestinationKind.QUEUE, request.target());
+            return new MessageChanges(state, dispatcher, rooms.guard().backlogs()).run(request, from, most);
+        });
     }
 
     /** Sends an encoded message to a destination that exists, within the limits that hold for clients. */
     public CompletableFuture<Answer> send(boolean isTopic, String name, MessageRef message) {
         return errand(errand -> {
+            ownership.requireOwner(name, message);
             Destination destination = Listings.find(state, isTopic, name);
             BrokerSession session = door.open(Errand.login(), errand);
             try {
-                session.openDestination(REQUEST, destination.kind(), name);
+                session.followRoutes();
+                session.openRouted(
+                        REQUEST,
+                        destination.kind(),
+                        name,
+                        ownership.published().route(name).version());
                 errand.opened().ifPresent(opened -> session.send(1, opened.destination(), message));
             } finally {
                 session.ended();

@@ -7,7 +7,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
@@ -27,6 +29,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Wildcards;
 
@@ -179,6 +182,7 @@ public final class SessionConsumers {
     }
 
     private Destination consumable(Permission use, ConsumerRequest.Source source) {
+        destinations.routes().requireReadable(source.kind(), Names.checkName(source.name()));
         Destination destination = destinations.resolve(use, source.kind(), source.name());
         if (destination.kind().isTemporary() && !destinations.owns(destination)) {
             throw new ProtocolException(
@@ -191,6 +195,7 @@ public final class SessionConsumers {
     private Subscription subscription(ConsumerRequest request, Destination destination, Subscription named) {
         if (!destination.isTopic()) return destination.onlySubscription();
         boolean isDurable = request.terms().durable();
+        if (isDurable) room.topology.requireDefined(client, destination, request);
         if (isDurable && named == null) destinations.guard().checkRoom(UserLimit.DESTINATIONS);
         Subscription opened = room.topology.subscriptions().open(client, destination, request);
         if (isDurable && opened != named) destinations.guard().created(opened);
@@ -334,14 +339,20 @@ public final class SessionConsumers {
 
     /** Ends the consumers whose user has lost the permission. Their clients can still settle what they have seen. */
     public void endForbidden() {
+        endWhere(
+                ErrorCode.AUTHORIZATION,
+                subscription -> Optional.ofNullable(whyNot(Permission.CONSUME, subscription.destination())));
+    }
+
+    /** Ends the consumers of the subscriptions for which there is a reason. */
+    public void endWhere(ErrorCode code, Function<Subscription, Optional<String>> reason) {
         for (Consumer consumer : List.copyOf(consumers.values())) {
             if (consumer.isClosed()) continue;
-            String whyNot =
-                    whyNot(Permission.CONSUME, consumer.feed().subscription().destination());
+            String whyNot = reason.apply(consumer.feed().subscription()).orElse(null);
             if (whyNot == null) continue;
             if (detach(consumer) && !consumer.isEmptyHanded()) forbidden.add(consumer.id());
             else forget(consumer);
-            output.consumerEnded(consumer.id(), ErrorCode.AUTHORIZATION, whyNot);
+            output.consumerEnded(consumer.id(), code, whyNot);
             cycle.schedule();
         }
     }

@@ -132,6 +132,14 @@ public final class Feed {
         return consumers.size();
     }
 
+    public boolean hasOnlySelectiveConsumers() {
+        return consumers.size() == scan.consumers();
+    }
+
+    public boolean hasParkedGroups() {
+        return keyed.order().hasParked();
+    }
+
     /** Whether it has an open consumer. */
     public boolean hasConsumers() {
         return !consumers.isEmpty();

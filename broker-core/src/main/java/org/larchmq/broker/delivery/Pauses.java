@@ -2,6 +2,7 @@ package org.larchmq.broker.delivery;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 
@@ -10,12 +11,19 @@ public final class Pauses {
     private final RedeliveryRules rules;
     private final Map<Subscription, Feed> heldBack = new LinkedHashMap<>();
 
+    private Predicate<Subscription> isHeld = subscription -> false;
+
     Pauses(RedeliveryRules rules) {
         this.rules = rules;
     }
 
+    /** Holds back further subscriptions. Call {@link #settingsChanged()} when the condition may have ended. */
+    public void holdAlso(Predicate<Subscription> condition) {
+        isHeld = condition;
+    }
+
     boolean holdsBack(Feed feed) {
-        if (!rules.isPaused(feed.subscription().destination())) return false;
+        if (!rules.isPaused(feed.subscription().destination()) && !isHeld.test(feed.subscription())) return false;
         if (!feed.subscription().isGone()) heldBack.put(feed.subscription(), feed);
         return true;
     }

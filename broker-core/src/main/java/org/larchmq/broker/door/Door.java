@@ -1,5 +1,6 @@
 package org.larchmq.broker.door;
 
+import java.util.Optional;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.session.BrokerDoor;
@@ -11,6 +12,7 @@ import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 
 /** The door of a shard that serves clients. Shard thread only, unless {@link BrokerDoor} says otherwise. */
 public final class Door implements BrokerDoor {
@@ -79,5 +81,26 @@ public final class Door implements BrokerDoor {
     @Override
     public boolean isDiskShort() {
         return shard.log().spacePressure() > 0;
+    }
+
+    @Override
+    public Routes routes() {
+        return rooms.topology().ownership().published();
+    }
+
+    @Override
+    public String shard() {
+        return rooms.topology().ownership().self();
+    }
+
+    @Override
+    public Optional<String> mainAddress(boolean isEncrypted) {
+        return rooms.topology()
+                .ownership()
+                .leaderOfMain()
+                .map(leader -> isEncrypted
+                        ? leader.broker().tlsAddress()
+                        : leader.broker().clientAddress())
+                .filter(address -> !address.isEmpty());
     }
 }

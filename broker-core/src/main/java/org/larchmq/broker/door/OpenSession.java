@@ -8,6 +8,7 @@ import org.larchmq.broker.consume.SessionSettlements;
 import org.larchmq.broker.find.ClientFinds;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.half.Halves;
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.SessionSends;
@@ -23,6 +24,7 @@ import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.SeekRequest;
+import org.larchmq.broker.subscription.SessionSubscriptions;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.CrossShardTransactions;
@@ -48,6 +50,8 @@ public final class OpenSession implements BrokerSession {
     private final CommitLog log;
     private final BatchShare share;
     private final SessionDestinations destinations;
+    private final SessionRoutes routes;
+    private final SessionSubscriptions subscriptions;
     private final SessionSends sends;
     private final SessionConsumers consumers;
     private final SessionSettlements settlements;
@@ -66,6 +70,9 @@ public final class OpenSession implements BrokerSession {
         this.log = rooms.shard().log();
         this.share = new BatchShare(client, cycle, sessions.batchLimit());
         this.destinations = rooms.topology().of(client, rooms.guard().enter(client), cycle);
+        this.routes = destinations.routes();
+        this.subscriptions =
+                new SessionSubscriptions(rooms.subscriptions(), rooms.topology(), client, destinations.guard());
         this.sends = rooms.sends().of(client, destinations);
         this.consumers = rooms.consumers().of(client, destinations);
         this.settlements = new SessionSettlements(rooms.consumers(), consumers, client.output());
@@ -117,7 +124,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void stage(long sendSequence, long transactionId, int destination, MessageRef message) {
         long before = begin();
-        transactions.stage(sendSequence, transactionId, destination, message);
+        transactions.stage(sendSequence, transactionId, routes.resolve(destination, message), message);
         end(before);
     }
 
@@ -135,7 +142,7 @@ public final class OpenSession implements BrokerSession {
             MessageRef message = sends.join(sendSequence, sentSince, destination, head);
             if (message == null) return;
             if (transactionId == 0) sends.send(sendSequence, destination, message);
-            else transactions.stage(sendSequence, transactionId, destination, message);
+            else transactions.stage(sendSequence, transactionId, routes.resolve(destination, message), message);
         } finally {
             sends.endUpload();
         }
@@ -220,23 +227,50 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void findSubscription(int requestId, String subscription, boolean isGlobal) {
         begin();
-        consumers.findSubscription(requestId, subscription, isGlobal);
+        if (!subscriptions.find(requestId, subscription, isGlobal))
+            consumers.findSubscription(requestId, subscription, isGlobal);
     }
 
     @Override
     public void unsubscribe(int requestId, String subscription, boolean isGlobal) {
         long before = begin();
-        consumers.unsubscribe(requestId, subscription, isGlobal);
+        if (!subscriptions.unsubscribe(requestId, subscription, isGlobal))
+            consumers.unsubscribe(requestId, subscription, isGlobal);
         end(before);
+    }
+
+    // ---- shards
+
+    @Override
+    public String followRoutes() {
+        begin();
+        return routes.follow();
+    }
+
+    @Override
+    public void confirmRoutes(long version) {
+        begin();
+        routes.confirm(version);
+    }
+
+    @Override
+    public void openRouted(int requestId, DestinationKind kind, String name, long routeVersion) {
+        long before = begin();
+        destinations.open(requestId, kind, name, routeVersion);
+        end(before);
+    }
+
+    @Override
+    public void defineSubscription(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms) {
+        begin();
+        subscriptions.define(requestId, source, terms);
     }
 
     // ---- destinations
 
     @Override
     public void openDestination(int requestId, DestinationKind kind, String name) {
-        long before = begin();
-        destinations.open(requestId, kind, name);
-        end(before);
+        openRouted(requestId, kind, name, 0);
     }
 
     @Override
@@ -261,7 +295,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void deleteDestination(int requestId, int destination) {
         long before = begin();
-        destinations.delete(requestId, destination);
+        destinations.delete(requestId, routes.destinationId(destination));
         consumers.forgetEmptyHanded();
         end(before);
     }
@@ -271,7 +305,7 @@ public final class OpenSession implements BrokerSession {
     @Override
     public void commit(int requestId, long transactionId, Long namedBy, Deliveries acknowledged, Messages messages) {
         long before = begin();
-        transactions.commit(requestId, transactionId, namedBy, acknowledged, messages);
+        transactions.commit(requestId, transactionId, namedBy, acknowledged, routes.resolve(messages));
         end(before);
     }
 
@@ -315,7 +349,7 @@ public final class OpenSession implements BrokerSession {
     public void endBranch(
             int requestId, BranchId branch, BranchStart.End how, Deliveries acknowledged, Messages messages) {
         long before = begin();
-        branches.end(transactions, requestId, branch, how, acknowledged, messages);
+        branches.end(transactions, requestId, branch, how, acknowledged, routes.resolve(messages));
         consumers.forgetEmptyHanded();
         end(before);
     }

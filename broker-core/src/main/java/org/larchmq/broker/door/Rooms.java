@@ -10,6 +10,7 @@ import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.retention.SeekHandler;
 import org.larchmq.broker.schedule.Scheduling;
 import org.larchmq.broker.send.Sends;
+import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.topology.Topology;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.broker.transaction.CrossShardTransactions;
@@ -20,6 +21,7 @@ public record Rooms(
         Foundation shard,
         Guard guard,
         Topology topology,
+        SubscriptionCoordinator subscriptions,
         Sends sends,
         Consumers consumers,
         Transactions transactions,

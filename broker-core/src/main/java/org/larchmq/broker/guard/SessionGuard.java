@@ -121,9 +121,11 @@ public final class SessionGuard {
 
     /** Records that the session has deleted a durable subscription, or has replaced it by another of its name. */
     public void auditDeletion(Subscription subscription) {
-        Destination topic = subscription.destination();
-        String target = Guard.target(topic.kind(), topic.name());
-        String name = subscription.terms().name();
+        auditDeletion(subscription.destination().name(), subscription.terms().name());
+    }
+
+    public void auditDeletion(String topic, String name) {
+        String target = Guard.target(DestinationKind.TOPIC, topic);
         access.audit().record(AuditEvent.ok(client.caller(), "unsubscribe", target, name));
     }
 
@@ -131,10 +133,15 @@ public final class SessionGuard {
 
     /** @throws ProtocolException LIMIT_REACHED when the user may not have one more */
     public void checkRoom(UserLimit limit) {
+        checkRoom(limit, 0);
+    }
+
+    /** Like {@link #checkRoom(UserLimit)}, with objects that this shard does not count itself. */
+    public void checkRoom(UserLimit limit, long usedElsewhere) {
         long most = account.limit(limit);
         if (most == 0) return;
         long used = account.used(limit) + (limit == UserLimit.DESTINATIONS ? createdDestinations() : 0);
-        if (used < most) return;
+        if (used + usedElsewhere < most) return;
         Answer.Refused refused = atLimit(limit);
         throw new ProtocolException(refused.code(), refused.why());
     }

@@ -16,6 +16,7 @@ import org.larchmq.broker.journal.HalfEntry.Decision;
 import org.larchmq.broker.journal.HalfEntry.HalfOutcome;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.send.Deduplicator;
@@ -109,7 +110,13 @@ public final class Halves {
                     "a producer group name must have from 1 to " + LONGEST_GROUP + " characters");
         }
         long owner = halves.owner(request.group(), client.user());
-        if (request instanceof Prepare prepare) prepare(client, destinations, requestId, owner, prepare);
+        if (request instanceof Prepare prepare)
+            prepare(
+                    client,
+                    destinations,
+                    requestId,
+                    owner,
+                    new Prepare(prepare.group(), destinations.routes().resolve(prepare.messages())));
         else if (request instanceof Decide decide) decide(client, requestId, owner, decide);
         else if (request instanceof Listen listen)
             listen(client, destinations.guard(), requestId, owner, listen.isListening());
@@ -223,6 +230,7 @@ public final class Halves {
     }
 
     private Answer.Refused wrong(SessionDestinations destinations, int number, MessageRef message) {
+        if (number == SessionRoutes.STALE) return destinations.routes().staleRefusal();
         Destination destination = destinations.find(number);
         if (destination == null) {
             return new Answer.Refused(ErrorCode.INVALID_DESTINATION, destinations.whyNotFound(number));

@@ -13,6 +13,7 @@ import org.larchmq.message.ByteWriter;
 public sealed interface Entry
         permits MessageEntry,
                 ForwardEntry,
+                PlacementEntry,
                 SettlementEntry,
                 TransactionEntry,
                 BranchEntry,

@@ -23,6 +23,7 @@ public final class EntryKinds {
         List.of(
                         MessageEntry.KINDS,
                         ForwardEntry.KINDS,
+                        PlacementEntry.KINDS,
                         SettlementEntry.KINDS,
                         TransactionEntry.KINDS,
                         BranchEntry.KINDS,

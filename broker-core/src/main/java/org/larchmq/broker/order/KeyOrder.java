@@ -336,6 +336,13 @@ public final class KeyOrder<C extends Taker> {
         return true;
     }
 
+    /** Whether any key waits for an administrator. Visits all keys. */
+    public boolean hasParked() {
+        boolean[] found = {false};
+        keys.forEach(key -> found[0] |= key.restsUntilMillis == PARKED);
+        return found[0];
+    }
+
     /** Whether a key is parked or waits for a redelivery. */
     public boolean isResting(int hash) {
         Key<C> key = keys.get(hash);

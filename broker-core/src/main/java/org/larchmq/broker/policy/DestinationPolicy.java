@@ -173,6 +173,13 @@ public final class DestinationPolicy {
                 : DestinationSettings.NO_LIMIT;
     }
 
+    /** Like {@link #isPaused(Destination)}, for a destination that need not exist here. */
+    public boolean isPaused(boolean isTopic, String name) {
+        return explain(isTopic, name).stream()
+                .anyMatch(each ->
+                        each.setting == DestinationSettings.PAUSED && DestinationSettings.PAUSED.read(each.text));
+    }
+
     /** Whether a destination is paused. Asked for each turn of delivery, so it looks nothing up while nothing is paused. */
     public boolean isPaused(Destination destination) {
         catchUp();

@@ -1,5 +1,6 @@
 package org.larchmq.broker.send;
 
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.SessionOutput;
@@ -53,6 +54,10 @@ public final class Admission {
             long sendSequence,
             int destination,
             MessageRef message) {
+        if (destination == SessionRoutes.STALE) {
+            destinations.routes().refuseStale(sendSequence);
+            return null;
+        }
         Destination found = destinations.find(destination);
         if (found == null) {
             output.refused(sendSequence, ErrorCode.INVALID_DESTINATION, destinations.whyNotFound(destination));

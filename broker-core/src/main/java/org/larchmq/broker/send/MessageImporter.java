@@ -12,6 +12,7 @@ import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.ForwardEntry;
+import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ImportedMessage;
@@ -19,6 +20,7 @@ import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.Destinations;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -40,10 +42,12 @@ public final class MessageImporter {
     private final Foundation shard;
     private final Destinations destinations;
     private final Backlogs backlogs;
+    private final Ownership ownership;
     private final Map<String, LargeUpload> uploads = new HashMap<>();
     private boolean isExpiryScheduled;
 
-    public MessageImporter(Sends sends, Destinations destinations, Backlogs backlogs) {
+    public MessageImporter(Sends sends, Destinations destinations, Backlogs backlogs, Ownership ownership) {
+        this.ownership = ownership;
         this.sends = sends;
         this.shard = sends.shard;
         this.destinations = destinations;
@@ -89,6 +93,7 @@ public final class MessageImporter {
         String rejection = "";
         try {
             for (ImportedMessage message : messages) {
+                checkPlacement(message);
                 Subscription subscription = resolveTarget(message);
                 if (!dryRun) store(client, message, subscription, content(message.content(), uploadId));
                 stored++;
@@ -132,6 +137,17 @@ public final class MessageImporter {
             sends.writer.storeDelayed(client, target, content);
             sends.delayed.start();
         }
+    }
+
+    /** Dead letters and the backlog of a single subscription may go to any shard where they are read. */
+    private void checkPlacement(ImportedMessage message) {
+        boolean isDeadLetter = !message.isTopic()
+                && (message.trail() != null || ownership.routes().localQueues().contains(message.name()));
+        if (!isDeadLetter && message.subscription().isEmpty())
+            ownership.requireOwner(message.name(), message.content());
+        else
+            ownership.requireStorable(
+                    message.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE, message.name());
     }
 
     /** Checks the target without creating it. Returns its subscription if the message names one. */

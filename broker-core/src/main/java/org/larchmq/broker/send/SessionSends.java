@@ -3,6 +3,7 @@ package org.larchmq.broker.send;
 import java.nio.ByteBuffer;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
@@ -49,7 +50,8 @@ public final class SessionSends {
 
     /** Stores one message, in memory or in the log, and confirms it when it is as safe as it asks to be. */
     public void send(long sendSequence, int number, MessageRef message) {
-        Destination destination = admission.admit(destinations, output, sendSequence, number, message);
+        Destination destination = admission.admit(
+                destinations, output, sendSequence, destinations.routes().resolve(number, message), message);
         if (destination == null) return;
         client.countSent();
         Fingerprint id = writer.idOf(destination, message);
@@ -120,7 +122,8 @@ public final class SessionSends {
     }
 
     /** Answers for a message that may have been sent before, unless it surely was not stored. */
-    private boolean isAnsweredFromMemory(long sendSequence, long sentSince, int number, MessageRef message) {
+    private boolean isAnsweredFromMemory(long sendSequence, long sentSince, int handle, MessageRef message) {
+        int number = destinations.routes().destinationId(handle);
         switch (memoryOf(sentSince, number, message)) {
             case STORED -> {
                 cycle.confirmWhenCommitted(output, sendSequence);
@@ -137,7 +140,8 @@ public final class SessionSends {
                     output.confirmed(sendSequence);
                     return true;
                 }
-                if (!isBehindLater(number, message)) return false;
+                boolean isStale = destinations.routes().resolve(handle, message) == SessionRoutes.STALE;
+                if (isStale || !isBehindLater(number, message)) return false;
                 output.refused(
                         sendSequence,
                         ErrorCode.REFUSED_BEFORE,

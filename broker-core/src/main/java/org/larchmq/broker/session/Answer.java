@@ -40,8 +40,13 @@ public sealed interface Answer {
      * A destination is open.
      *
      * @param destination names it in this session from now on
+     * @param isUnordered whether it is placed and has {@code ordering: none}, so that any owner takes any message
      */
-    record Opened(int destination, String name) implements Answer {}
+    record Opened(int destination, String name, boolean isUnordered) implements Answer {
+        public Opened(int destination, String name) {
+            this(destination, name, false);
+        }
+    }
 
     /** A non-durable subscriber that asked for a token is open. It presents the token when it subscribes again after a failover. */
     record Subscribed(Fact fact, String resumeToken) implements Answer {}

@@ -1,6 +1,8 @@
 package org.larchmq.broker.session;
 
+import java.util.Optional;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
 
 /**
  * Where protocols come in: opens a session for each client that they have let in. Written in the broker's own words, so
@@ -38,4 +40,13 @@ public interface BrokerDoor {
 
     /** Whether the disk comes near its high-water mark, so that nobody may keep parts of the log for long. */
     boolean isDiskShort();
+
+    /** The routes that clients are told. */
+    Routes routes();
+
+    /** The name of this shard. */
+    String shard();
+
+    /** The {@code host:port} at which clients reach the leader of main; empty if it is unreachable. */
+    Optional<String> mainAddress(boolean isEncrypted);
 }

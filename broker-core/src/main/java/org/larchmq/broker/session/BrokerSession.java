@@ -138,6 +138,25 @@ public interface BrokerSession {
     /** Looks up a durable subscription, and answers {@link Answer.SubscriptionFound}. */
     void findSubscription(int requestId, String subscription, boolean isGlobal);
 
+    // ---- shards
+
+    /**
+     * Declares that the client routes its requests; call it first. Without it, the session can use only destinations that are
+     * wholly on this shard.
+     *
+     * @return the shard's name, after a call of {@link SessionOutput#routes}; empty if the cluster has one shard
+     */
+    String followRoutes();
+
+    /** The client uses these routes, and its non-durable subscribers are attached to the shards that they add. */
+    void confirmRoutes(long version);
+
+    /** Like {@link #openDestination}, for sends that were routed with {@link org.larchmq.routing.Route#version}. */
+    void openRouted(int requestId, DestinationKind kind, String name, long routeVersion);
+
+    /** On main: creates or replaces a durable subscription on all of its shards, after one has answered SUBSCRIPTION_UNKNOWN. */
+    void defineSubscription(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms);
+
     // ---- destinations
 
     /** Opens a destination, made when it is missing; with a temporary kind and an empty name a new one is made. */

@@ -4,6 +4,7 @@ import org.larchmq.message.DeliveryDetails;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.routing.Routes;
 
 /**
  * The way back to one client, in the broker's own words: every protocol implements it, and so does a simulated client.
@@ -59,6 +60,9 @@ public interface SessionOutput {
 
     /** The broker has ended a consumer. What it holds stays with it until the client closes it or settles that. */
     default void consumerEnded(int consumerId, ErrorCode code, String why) {}
+
+    /** Pushes the current routes to a session that has called {@link BrokerSession#followRoutes}. */
+    default void routes(Routes routes) {}
 
     /** Tells the client why its connection ends, and closes it. */
     void close(ErrorCode code, String why);

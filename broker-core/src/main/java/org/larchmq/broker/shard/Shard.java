@@ -32,6 +32,9 @@ import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.guard.RuleRecords;
 import org.larchmq.broker.half.Halves;
 import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.placement.Placement;
 import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
@@ -54,6 +57,7 @@ import org.larchmq.broker.sharding.ShardNetwork;
 import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
+import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.topology.DestinationRemoval;
 import org.larchmq.broker.topology.Destinations;
 import org.larchmq.broker.topology.PatternLifecycle;
@@ -87,6 +91,9 @@ public final class Shard {
     private final Foundation core;
     private final ShardNetwork network;
     private final Sharding sharding;
+    private final Ownership ownership;
+    private final ShardQueries queries;
+    private final Placement placement;
     private final CommitLog log;
     private final ShardState state;
     private final DestinationPolicy destinationPolicy;
@@ -146,6 +153,8 @@ public final class Shard {
         this.core = new Foundation(state, store.journal(), log, cycle, around.loop(), around.clock());
         this.network = around.network();
         this.sharding = Sharding.create(core, network);
+        this.ownership = new Ownership(sharding, destinationPolicy);
+        this.queries = new ShardQueries(sharding, cycle);
         checkpointer.onFlushWanted(cycle::schedule);
         this.retentionQuota = new RetentionQuota(settings.store().retention(), around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, retentionQuota);
@@ -179,6 +188,7 @@ public final class Shard {
         });
         rooms.settings().onChange(() -> {
             backlogs.settingsChanged();
+            ownership.refresh();
             configureTracing();
         });
         rooms.settings().beforeChange(sharding.metadata()::checkChangeable);
@@ -187,6 +197,7 @@ public final class Shard {
             rooms.settings().applied(names);
         });
         this.review = new AccessReview(rooms.guard(), sessions, cycle);
+        this.placement = new Placement(rooms, sharding, queries, sessions, dispatcher);
         this.halves = rooms.halves();
         this.crossShard = rooms.crossShard();
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
@@ -197,7 +208,8 @@ public final class Shard {
         LargeBodies bodies = new LargeBodies(log, state.logPins());
         this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
-        this.administration = () -> new Administrator(rooms, sessions, dispatcher, door, timings, memoryBytes);
+        this.administration =
+                () -> new Administrator(rooms, sessions, dispatcher, door, timings, placement.admin(), memoryBytes);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */
@@ -212,7 +224,7 @@ public final class Shard {
                 new TopicSubscriptions(settings, state, core.journal(), dispatcher, log::endOffset);
         subscriptions.recovered();
         DestinationRemoval removal = new DestinationRemoval(destinationPolicy, state, core.journal(), dispatcher);
-        return new Topology(settings, state, destinations, removal, subscriptions, patterns, dispatcher);
+        return new Topology(settings, state, destinations, removal, subscriptions, patterns, dispatcher, ownership);
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
@@ -229,6 +241,7 @@ public final class Shard {
                 core,
                 guard,
                 topology,
+                new SubscriptionCoordinator(core, topology, queries),
                 new Sends(core, admission, writer, delayed, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 transactions,
@@ -251,6 +264,7 @@ public final class Shard {
     void begin() {
         new Redeliveries(dispatcher).recovered();
         retention.applyToAll();
+        placement.begin();
         delayed.start();
         halves.begin();
         crossShard.resume();

@@ -140,6 +140,18 @@ public final class OpenTransactions implements StatePart {
         return branches.of(place.transactionId) != null && contains(place);
     }
 
+    /** The ids of all open transactions and prepared branches. */
+    public List<Long> ids() {
+        List<Long> ids = new ArrayList<>(open.keySet());
+        branches.all().forEach(branch -> ids.add(branch.transactionId()));
+        return ids;
+    }
+
+    /** False once the transaction is decided. */
+    public boolean hasMessages(long transactionId) {
+        return !of(transactionId).isEmpty();
+    }
+
     /** Visits the messages of an open transaction or a prepared branch. */
     public void forEach(long transactionId, UndecidedVisitor visitor) {
         for (StagedMessage message : of(transactionId))

@@ -16,6 +16,7 @@ import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.OutcomeEntry;
+import org.larchmq.broker.journal.PlacementEntry;
 import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.ScheduleEntry;
 import org.larchmq.broker.journal.SettingEntry;
@@ -63,6 +64,7 @@ public final class ShardState implements StateMachine {
     private final RunTimeSettings settings = new RunTimeSettings();
     private final MetadataRecords metadata = new MetadataRecords(settings);
     private final LogPins pins = new LogPins();
+    private final ReleasedPartitions released = new ReleasedPartitions();
     private final MemoryBudget budget;
     private final boolean skipSnapshots;
     private SnapshotReader snapshot;
@@ -94,6 +96,7 @@ public final class ShardState implements StateMachine {
                 crossShard,
                 topology,
                 retentions,
+                released,
                 arrivals,
                 settings,
                 settings.access(),
@@ -117,6 +120,7 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof BranchEntry branch) decisions.apply(branch);
         else if (entry instanceof TopologyEntry change) apply(physicalOffset, change);
         else if (entry instanceof CrossShardEntry decision) crossShard.apply(decision);
+        else if (entry instanceof PlacementEntry.PartitionsReleased release) released.apply(release);
         else if (entry instanceof ScheduleEntry due) schedule.apply(physicalOffset, due);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
@@ -244,6 +248,10 @@ public final class ShardState implements StateMachine {
     /** The retention of every destination that has one. */
     public List<Retention> retentions() {
         return retentions.all();
+    }
+
+    public ReleasedPartitions released() {
+        return released;
     }
 
     public PatternIndex patterns() {

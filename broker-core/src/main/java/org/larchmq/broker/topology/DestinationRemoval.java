@@ -114,4 +114,11 @@ public final class DestinationRemoval {
         journal.append(new DestinationDeleted(destination.id()));
         holders.deleted(destination);
     }
+
+    /** Deletes a destination; throws DESTINATION_IN_USE unless it is unused and empty. */
+    public void deleteEmpty(Destination destination) {
+        checkUnused(destination);
+        checkEmpty(destination);
+        delete(destination);
+    }
 }

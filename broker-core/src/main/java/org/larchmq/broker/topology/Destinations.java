@@ -38,7 +38,7 @@ public final class Destinations {
         return create(kind, name);
     }
 
-    void checkCreatable(DestinationKind kind, String name) {
+    public void checkCreatable(DestinationKind kind, String name) {
         if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         if (!settings.destinations().createOnFirstUse()) {
             throw new ProtocolException(
@@ -116,8 +116,13 @@ public final class Destinations {
 
     /** Returns the topic for trace events, created when it is missing, whatever the limits. */
     public Destination traceTopic() {
-        Destination existing = state.find(true, Destination.TRACE_TOPIC);
-        return existing != null ? existing : create(DestinationKind.TOPIC, Destination.TRACE_TOPIC);
+        return openOwnTopic(Destination.TRACE_TOPIC);
+    }
+
+    /** Like {@link #openOwn}, for a topic. */
+    Destination openOwnTopic(String name) {
+        Destination existing = state.find(true, name);
+        return existing != null ? existing : create(DestinationKind.TOPIC, name);
     }
 
     static void checkNotReserved(boolean isTopic, String name) {

@@ -11,6 +11,7 @@ import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.TopicUse;
 import org.larchmq.broker.session.Client;
@@ -38,6 +39,7 @@ public final class SessionDestinations {
     private final Client client;
     private final SessionGuard guard;
     private final Topology topology;
+    private final SessionRoutes routes;
     private final ShardState state;
     private final CommitCycle cycle;
     private final Map<Integer, Handle> opened = new HashMap<>(4);
@@ -55,6 +57,7 @@ public final class SessionDestinations {
         @Override
         protected void letGo() {
             opened.remove(permit.destination().id());
+            routes.forget(permit.destination());
             lastOpened = null;
             lastPermit = null;
         }
@@ -64,6 +67,7 @@ public final class SessionDestinations {
         this.client = client;
         this.guard = guard;
         this.topology = topology;
+        this.routes = new SessionRoutes(topology.ownership(), client.output());
         this.state = state;
         this.cycle = cycle;
         topology.removal().joined(this);
@@ -84,6 +88,17 @@ public final class SessionDestinations {
         return (found == lastOpened ? lastPermit : opened.get(found.id()).permit).admit(message);
     }
 
+    /** Translates the session's handles to the ids that {@link #find} takes. */
+    public SessionRoutes routes() {
+        return routes;
+    }
+
+    public List<Destination> opened() {
+        return opened.values().stream()
+                .map(handle -> handle.permit.destination())
+                .toList();
+    }
+
     /** Checks what the session does. */
     public SessionGuard guard() {
         return guard;
@@ -98,6 +113,7 @@ public final class SessionDestinations {
     /** Returns the internal topic of a pattern that the session wants to subscribe to. This needs no permission to create. */
     public Destination resolvePattern(String pattern) {
         guard.requirePattern(Permission.CONSUME, Names.checkName(pattern));
+        routes.requireReadable(DestinationKind.TOPIC, pattern);
         return topology.patterns().open(pattern);
     }
 
@@ -145,12 +161,20 @@ public final class SessionDestinations {
 
     // ---- requests
 
-    public void open(int requestId, DestinationKind kind, String name) {
+    public void open(int requestId, DestinationKind kind, String name, long routeVersion) {
         answerWith(requestId, () -> {
-            if (!kind.isTemporary() || !name.isEmpty()) return resolve(useOf(kind, name), kind, name);
-            checkMayCreate(kind, name);
-            return own(topology.temporaries().create(kind, client, temporary.size()));
+            if (routes.checkOpen(kind, name, routeVersion) || state.find(kind.isTopic(), name) != null)
+                return remember(findOrCreate(kind, name), routeVersion);
+            // a former owner must still answer resends, but does not create the destination again
+            guard.require(useOf(kind, name), kind, name);
+            return new Answer.Opened(SessionRoutes.STALE, name);
         });
+    }
+
+    private Destination findOrCreate(DestinationKind kind, String name) {
+        if (!kind.isTemporary() || !name.isEmpty()) return resolve(useOf(kind, name), kind, name);
+        checkMayCreate(kind, name);
+        return own(topology.temporaries().create(kind, client, temporary.size()));
     }
 
     /** A destination is opened in order to send to it, to create it or to delete it. */
@@ -184,9 +208,9 @@ public final class SessionDestinations {
     public void restore(int requestId, DestinationKind kind, String name) {
         answerWith(requestId, () -> {
             Destination existing = state.find(kind.isTopic(), name);
-            if (existing != null && owns(existing)) return existing;
+            if (existing != null && owns(existing)) return remember(existing, 0);
             checkMayCreate(kind, Names.checkName(name));
-            return own(topology.temporaries().restore(kind, name, client, temporary.size()));
+            return remember(own(topology.temporaries().restore(kind, name, client, temporary.size())), 0);
         });
     }
 
@@ -196,28 +220,29 @@ public final class SessionDestinations {
         return made;
     }
 
-    private void answerWith(int requestId, Supplier<Destination> found) {
+    private void answerWith(int requestId, Supplier<Answer.Opened> open) {
         try {
-            guard.reserve(OpenObject.DESTINATION, opened.size() + 1); // first, so that a refusal creates nothing
-            Destination destination = found.get();
-            remember(destination);
-            client.output().answered(requestId, new Answer.Opened(destination.id(), destination.name()));
+            int objects = opened.size() + routes.handleCount() + 1;
+            guard.reserve(OpenObject.DESTINATION, objects); // first, so that a refusal creates nothing
+            client.output().answered(requestId, open.get());
             cycle.schedule();
         } catch (ProtocolException e) {
             refuse(requestId, e.code(), e.getMessage());
         }
     }
 
-    private void remember(Destination destination) {
-        if (opened.containsKey(destination.id())) return;
-        Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
-        opened.put(destination.id(), handle);
-        topology.holders().add(destination, handle);
+    private Answer.Opened remember(Destination destination, long routeVersion) {
+        if (!opened.containsKey(destination.id())) {
+            Handle handle = new Handle(guard.permitFor(destination, owns(destination)));
+            opened.put(destination.id(), handle);
+            topology.holders().add(destination, handle);
+        }
+        return routes.open(destination, routeVersion);
     }
 
     public void close(int number) {
-        Handle handle = opened.get(number);
-        if (handle == null) return;
+        Handle handle = opened.get(routes.destinationId(number));
+        if (!routes.close(number) || handle == null) return;
         topology.holders().remove(handle);
         handle.letGo();
     }

@@ -12,6 +12,7 @@ import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.TemporaryNames;
 
 /**
  * Makes and deletes temporary destinations. Each client and each user has a share of them, so that one cannot use up what
@@ -27,9 +28,12 @@ final class TemporaryDestinations {
     private final ShardState state;
     private final Destinations destinations;
     private final Holders holders;
+    private final String shard;
     private final Map<String, Integer> ofUser = new HashMap<>();
 
-    TemporaryDestinations(BrokerSettings.Limits limits, ShardState state, Destinations destinations, Holders holders) {
+    TemporaryDestinations(
+            BrokerSettings.Limits limits, ShardState state, Destinations destinations, Holders holders, String shard) {
+        this.shard = shard;
         this.limits = limits;
         this.state = state;
         this.destinations = destinations;
@@ -38,7 +42,7 @@ final class TemporaryDestinations {
 
     /** Makes a new one. @param has how many the client has already. @throws ProtocolException LIMIT_REACHED */
     Destination create(DestinationKind kind, Client client, int has) {
-        return create(kind, prefix(kind, client) + UUID.randomUUID(), client, has);
+        return create(kind, prefix(kind, client) + TemporaryNames.suffix(shard, UUID.randomUUID()), client, has);
     }
 
     /**

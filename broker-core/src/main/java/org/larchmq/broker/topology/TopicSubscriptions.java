@@ -1,5 +1,6 @@
 package org.larchmq.broker.topology;
 
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
@@ -11,6 +12,7 @@ import org.larchmq.broker.journal.TopologyEntry.SubscriptionCreated;
 import org.larchmq.broker.journal.TopologyEntry.SubscriptionDeleted;
 import org.larchmq.broker.journal.TopologyEntry.Terms;
 import org.larchmq.broker.selector.Selector;
+import org.larchmq.broker.selector.SelectorSyntaxException;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.GroupStart;
@@ -20,6 +22,7 @@ import org.larchmq.broker.state.PreparedBranch;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.SubscriptionTerms;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
@@ -75,14 +78,14 @@ public final class TopicSubscriptions {
             var own = new SubscriptionTerms(client.publisher(), "", false, false, noLocal, selector);
             return create(topic, own, token);
         }
-        checkRequest(client, topic, asked);
+        checkRequest(client, topic.kind(), asked);
         var terms = new SubscriptionTerms(
                 client.subscriptionOwner(asked.global()), asked.name(), asked.durable(), shared, noLocal, selector);
         Subscription existing = state.findSubscription(terms.durable(), terms.owner(), terms.name());
         if (terms.durable()) checkSelector(selector, existing);
         if (asked.groupStart() != GroupStart.NONE) return openGroup(topic, terms, existing, asked.groupStart());
         if (existing == null) {
-            if (terms.durable()) checkCount();
+            if (terms.durable()) checkCount(state.durableSubscriptions());
             return create(topic, terms, token);
         }
         boolean active = dispatcher.feed(existing).hasConsumers();
@@ -102,7 +105,7 @@ public final class TopicSubscriptions {
             Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
         journal.require(FeatureLevel.V2, "a consumer group");
         if (existing == null) {
-            checkCount();
+            checkCount(state.durableSubscriptions());
             int id = state.nextId();
             journal.append(
                     new GroupCreated(id, topic.id(), startsAtRetained(topic, start), terms.name(), terms.selector()));
@@ -123,7 +126,34 @@ public final class TopicSubscriptions {
                 || topic.lanes().stream().allMatch(lane -> topic.retention().retains(lane.priority(), 0));
     }
 
-    private static void checkRequest(Client client, Destination topic, ConsumerRequest.Terms asked) {
+    
+    /** The durable subscriptions of all topics and patterns. */
+    public List<Subscription> durable() {
+        return state.destinations().stream()
+                .filter(Destination::isTopic)
+                .flatMap(topic -> topic.subscriptions().stream())
+                .filter(Subscription::isDurable)
+                .toList();
+    }
+
+    /** Validates a request for a durable subscription whose topic may be on other shards. */
+    public void checkDefinition(Client client, ConsumerRequest.Source source, ConsumerRequest.Terms asked) {
+        if (source.kind() != DestinationKind.TOPIC
+                || !asked.durable()
+                || TemporaryDestinations.isReserved(Names.checkName(source.name()))) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_DESTINATION, "only a durable subscription of a permanent topic can be defined");
+        }
+        Destinations.checkNotReserved(true, source.name());
+        checkRequest(client, source.kind(), asked);
+        try {
+            if (!source.selector().isBlank()) dispatcher.selectors().parse(source.selector());
+        } catch (SelectorSyntaxException e) {
+            throw new ProtocolException(ErrorCode.INVALID_SELECTOR, e.getMessage());
+        }
+    }
+
+    static void checkRequest(Client client, DestinationKind kind, ConsumerRequest.Terms asked) {
         String name = asked.name();
         if (name.isEmpty() || name.length() > Names.MAX_NAME_BYTES) {
             throw new ProtocolException(
@@ -133,7 +163,7 @@ public final class TopicSubscriptions {
         if (!Names.isText(name)) {
             throw new ProtocolException(ErrorCode.ILLEGAL_STATE, "a subscription name has an unpaired surrogate");
         }
-        if (asked.durable() && topic.kind().isTemporary()) {
+        if (asked.durable() && kind.isTemporary()) {
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "a temporary topic cannot have a durable subscription");
         }
@@ -157,16 +187,17 @@ public final class TopicSubscriptions {
                         + "; unsubscribe some, or use shorter selectors");
     }
 
-    private void checkCount() {
+    /** Throws LIMIT_REACHED if there cannot be another durable subscription. */
+    public void checkCount(int existing) {
         int most = settings.limits().maxDestinations();
-        if (state.durableSubscriptions() < most) return;
+        if (existing < most) return;
         throw new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
                 "there are already " + most
                         + " durable subscriptions, the maximum (limits.maxDestinations); unsubscribe some or raise it");
     }
 
-    private Subscription create(Destination topic, SubscriptionTerms terms, String resumeToken) {
+    Subscription create(Destination topic, SubscriptionTerms terms, String resumeToken) {
         if (!terms.durable()) {
             Subscription subscription = state.subscribe(topic, terms, logEnd.getAsLong());
             state.resumption().resume(subscription, resumeToken, true);

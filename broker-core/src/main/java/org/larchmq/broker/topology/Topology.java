@@ -3,10 +3,16 @@ package org.larchmq.broker.topology;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.guard.SessionGuard;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
 
 /** What there is of destinations and subscriptions, as all sessions share it. Shard thread only. */
 public final class Topology {
@@ -17,6 +23,7 @@ public final class Topology {
     private final PatternLifecycle patterns;
     private final Dispatcher dispatcher;
     private final ShardState state;
+    private final Ownership ownership;
 
     public Topology(
             BrokerSettings settings,
@@ -25,9 +32,12 @@ public final class Topology {
             DestinationRemoval removal,
             TopicSubscriptions subscriptions,
             PatternLifecycle patterns,
-            Dispatcher dispatcher) {
+            Dispatcher dispatcher,
+            Ownership ownership) {
+        this.ownership = ownership;
         this.destinations = destinations;
-        this.temporaries = new TemporaryDestinations(settings.limits(), state, destinations, removal.holders());
+        this.temporaries =
+                new TemporaryDestinations(settings.limits(), state, destinations, removal.holders(), ownership.self());
         this.removal = removal;
         this.subscriptions = subscriptions;
         this.patterns = patterns;
@@ -50,6 +60,34 @@ public final class Topology {
 
     public TopicSubscriptions subscriptions() {
         return subscriptions;
+    }
+
+    public Ownership ownership() {
+        return ownership;
+    }
+
+    /** Creates this shard's part of a durable subscription that main has defined, and its topic if necessary. */
+    public void createSubscription(SubscriptionDefinition definition) {
+        Destination topic = definition.isPattern()
+                ? patterns.open(definition.topic())
+                : destinations.openOwnTopic(definition.topic());
+        subscriptions.create(topic, definition.terms(), "");
+        if (topic.isPattern()) destinations.patternBecameDurable(topic);
+    }
+
+    /** Throws SUBSCRIPTION_UNKNOWN if a durable subscription must first be created or replaced through main. */
+    public void requireDefined(Client client, Destination topic, ConsumerRequest request) {
+        if (!ownership.isSharded()) return;
+        TopicSubscriptions.checkRequest(client, topic.kind(), request.terms());
+        SubscriptionDefinition wanted = SubscriptionDefinition.of(client, request.source(), request.terms());
+        SubscriptionDefinition defined = ownership.definition(wanted.name());
+        if (defined == null && wanted.isOnlyOnMain(ownership.routes())) return;
+        if (defined != null && defined.state() == SubscriptionDefinition.State.ACTIVE && defined.matches(wanted))
+            return;
+        throw new ProtocolException(
+                ErrorCode.SUBSCRIPTION_UNKNOWN,
+                "the durable " + wanted.name()
+                        + " spans shards, and must be defined or unsubscribed through shard 'main' first");
     }
 
     public Holders holders() {

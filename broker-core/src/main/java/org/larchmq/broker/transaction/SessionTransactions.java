@@ -21,6 +21,7 @@ import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.TransactionEntry.TransactionNamed;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
+import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -171,7 +172,7 @@ public final class SessionTransactions {
             int requestId, CrossShardRequest.LocalWork work, Long namedBy, CrossShardId id, CrossShardParts parts) {
         Settling settling = settlements.collect(work.acknowledged());
         OpenTransaction transaction = open.getOrDefault(work.transactionId(), OpenTransaction.local());
-        Messages messages = work.messages();
+        Messages messages = destinations.routes().resolve(work.messages());
         Answer.Refused refused = whyNot(work.transactionId(), transaction, namedBy, settling, messages);
         if (refused == null) refused = parts.overQuota(this, messages);
         if (refused != null) {
@@ -239,6 +240,7 @@ public final class SessionTransactions {
     }
 
     private Answer.Refused wrong(int number, MessageRef message) {
+        if (number == SessionRoutes.STALE) return destinations.routes().staleRefusal();
         Destination destination = destinations.find(number);
         if (destination == null) {
             return new Answer.Refused(

@@ -153,6 +153,7 @@ public final class EntrySamples {
                 new SettingChanged("queue://größe.>", "redelivery.delays", "0, 1s"),
                 new SettingChanged("topic://a", "ordering", ""),
                 new SettingEntry.AccessChanged("rules/role/shop", "shop\nsend orders.#"),
+                new PlacementEntry.PartitionsReleased(5, List.of(3)),
                 new SettingEntry.MetadataChanged(3, 4, new TreeMap<>(Map.of("a", new byte[] {7}, "b", new byte[0]))),
                 new ClusterChanged(
                         -3,

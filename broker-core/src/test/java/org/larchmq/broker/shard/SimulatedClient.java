@@ -40,6 +40,7 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Values;
+import org.larchmq.routing.Routes;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 
@@ -89,6 +90,9 @@ public final class SimulatedClient implements SessionOutput {
 
     /** Told of questions about half messages; their messages are gone by then. */
     public Consumer<HalfCheck> onCheck = half -> {};
+
+    /** The routes that were pushed last. */
+    public Routes routes = Routes.SINGLE;
 
     public final List<String> events = new ArrayList<>();
     public final List<String> sendFailures = new ArrayList<>();
@@ -507,6 +511,7 @@ public final class SimulatedClient implements SessionOutput {
         return !gone && !(waiting.isEmpty() && sends.isEmpty());
     }
 
+    /** Returns the id for a request whose answer goes to the callback. */
     public int request(Consumer<Reply> then) {
         waiting.put(nextRequest, then);
         return nextRequest++;
@@ -670,6 +675,11 @@ public final class SimulatedClient implements SessionOutput {
         }
         parts.close();
         if (at != body.length) throw new AssertionError("a body of " + at + " bytes, not " + body.length);
+    }
+
+    @Override
+    public void routes(Routes pushed) {
+        collect(() -> routes = pushed);
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.larchmq.broker.journal.HalfEntry;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
+import org.larchmq.broker.journal.PlacementEntry;
 import org.larchmq.broker.journal.RetentionEntry;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
@@ -53,6 +54,7 @@ final class FullState {
         MessageRef message = TestState.message(1L << 40, 4, MessageLayout.FLAG_PERSISTENT, 0, 0);
         shard.apply(new HalfStored(orders.id(), HalfEntry.NEW, null, half, message));
         shard.apply(new SettingChanged("queue://orders", "ordering", "none"));
+        shard.apply(new PlacementEntry.PartitionsReleased(5, List.of(orders.id())));
         shard.apply(new AccessChanged("rules/whole", "yes"));
         shard.apply(new SettingEntry.MetadataChanged(1, 2, new TreeMap<>(Map.of("key", new byte[1]))));
         shard.apply(new ClusterChanged(

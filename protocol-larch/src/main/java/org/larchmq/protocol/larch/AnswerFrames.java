@@ -7,6 +7,7 @@ import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.Reply;
 import org.larchmq.wire.Frames.TransactionOutcome;
+import org.larchmq.wire.RouteFrames;
 import org.larchmq.wire.XaFrames;
 
 /** Says the broker's answers in this protocol's words. */
@@ -28,7 +29,8 @@ final class AnswerFrames {
     static Reply of(int requestId, Answer answer) {
         if (answer instanceof Answer.Fact fact) return ok(requestId, valueOf(fact), "");
         if (answer instanceof Answer.Refused refused) return Reply.failed(requestId, refused.code(), refused.why());
-        if (answer instanceof Answer.Opened opened) return ok(requestId, opened.destination(), opened.name());
+        if (answer instanceof Answer.Opened opened)
+            return ok(requestId, RouteFrames.openedValue(opened.destination(), opened.isUnordered()), opened.name());
         if (answer instanceof Answer.Subscribed open) return ok(requestId, valueOf(open.fact()), open.resumeToken());
         if (answer instanceof Answer.Report report) return ok(requestId, report.isLast() ? 0 : 1, report.lines());
         if (answer instanceof Answer.PreparedParts left)

@@ -17,6 +17,7 @@ import org.larchmq.message.Trail;
 import org.larchmq.protocol.net.ConnectionMemory;
 import org.larchmq.protocol.net.DeliveryPace;
 import org.larchmq.protocol.net.LoopTasks;
+import org.larchmq.routing.Routes;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
 
@@ -332,6 +333,13 @@ final class ConnectionLink implements SessionOutput {
         int mark = begin(FrameType.PONG);
         out.putLong(sentAt);
         out.putInt(leaseMillis);
+        out.endFrame(mark);
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        int mark = begin(FrameType.ROUTES);
+        out.putEncoded(routes::encode);
         out.endFrame(mark);
     }
 

@@ -14,7 +14,7 @@ final class ConsumerFrames implements FrameFamily {
     public void read(LarchSession session, FrameType type, ByteReader in) {
         BrokerSession broker = session.broker();
         switch (type) {
-            case CREATE_CONSUMER -> create(broker, CreateConsumer.decode(in));
+            case CREATE_CONSUMER, DEFINE_SUBSCRIPTION -> create(broker, type, CreateConsumer.decode(in));
             case CLOSE_CONSUMER -> {
                 Frames.CloseConsumer close = Frames.CloseConsumer.decode(in);
                 broker.closeConsumer(close.requestId(), close.consumerId(), close.lastSeen());
@@ -60,10 +60,10 @@ final class ConsumerFrames implements FrameFamily {
         }
     }
 
-    private static void create(BrokerSession broker, CreateConsumer frame) {
+    private static void create(BrokerSession broker, FrameType type, CreateConsumer frame) {
         var source = new ConsumerRequest.Source(
                 frame.kind(), frame.destination(), frame.selector(), frame.has(CreateConsumer.WILDCARDS));
-        if (frame.has(CreateConsumer.BROWSER)) {
+        if (type == FrameType.CREATE_CONSUMER && frame.has(CreateConsumer.BROWSER)) {
             broker.openBrowser(frame.requestId(), frame.consumerId(), source);
             return;
         }
@@ -73,6 +73,10 @@ final class ConsumerFrames implements FrameFamily {
                 frame.has(CreateConsumer.SHARED),
                 frame.has(CreateConsumer.NO_LOCAL),
                 frame.resumeToken());
+        if (type == FrameType.DEFINE_SUBSCRIPTION) {
+            broker.defineSubscription(frame.requestId(), source, terms);
+            return;
+        }
         var credit = new ConsumerRequest.Credit(frame.credit(), frame.creditBytes());
         boolean wantsDetails = frame.has(CreateConsumer.DETAILS);
         var request = new ConsumerRequest(frame.consumerId(), source, terms, handling(frame), credit, wantsDetails);

@@ -4,8 +4,9 @@ import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.message.ByteReader;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
+import org.larchmq.wire.RouteFrames;
 
-/** OPEN_DESTINATION, RESTORE_DESTINATION and DELETE_DESTINATION. Shard thread only. */
+/** The frames about destinations and their routes. Shard thread only. */
 final class DestinationFrames implements FrameFamily {
     @Override
     public void read(LarchSession session, FrameType type, ByteReader in) {
@@ -14,6 +15,15 @@ final class DestinationFrames implements FrameFamily {
             case OPEN_DESTINATION -> {
                 Frames.OpenDestination open = Frames.OpenDestination.decode(in);
                 broker.openDestination(open.requestId(), open.kind(), open.name());
+            }
+            case OPEN_ROUTED -> {
+                RouteFrames.OpenRouted open = RouteFrames.OpenRouted.decode(in);
+                broker.openRouted(open.requestId(), open.kind(), open.name(), open.routeVersion());
+            }
+            case CONFIRM_ROUTES -> {
+                long version = in.getLong();
+                in.end();
+                broker.confirmRoutes(version);
             }
             case RESTORE_DESTINATION -> {
                 Frames.RestoreDestination restore = Frames.RestoreDestination.decode(in);

@@ -12,7 +12,10 @@ import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.edge.Origin;
 import org.larchmq.protocol.edge.Reception;
 import org.larchmq.protocol.edge.Serving;
+import org.larchmq.routing.Routes;
+import org.larchmq.wire.BrokerAddress;
 import org.larchmq.wire.ClientIdentity;
+import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 
 /**
@@ -73,6 +76,13 @@ final class Handshake implements Reception.Applicant {
     /** This broker serves. On the shard's loop; frames are taken only when the broker knows the session. */
     @Override
     public void connect(Serving.Here here) {
+        boolean followsRoutes = FrameType.ROUTES.isIn(hello.negotiatedVersion());
+        if (!followsRoutes
+                && here.door().routes().isSharded()
+                && !here.door().shard().equals(Routes.MAIN)) {
+            redirectToMain(here.door());
+            return;
+        }
         if (caller == null) {
             connection.execute(this::authenticate);
             return;
@@ -103,6 +113,14 @@ final class Handshake implements Reception.Applicant {
                 door.position(),
                 compressions,
                 door.timeMillis(),
-                here.clusterFor(connection.isEncrypted())));
+                here.clusterFor(connection.isEncrypted()),
+                followsRoutes ? session.followRoutes() : ""));
+    }
+
+    /** Older clients know only one shard. */
+    private void redirectToMain(BrokerDoor door) {
+        connection.sendOn(door.mainAddress(connection.isEncrypted())
+                .<Serving>map(address -> new Serving.Elsewhere(0, BrokerAddress.parse(address)))
+                .orElse(new Serving.Nobody("this client version can only use shard 'main', which is unreachable")));
     }
 }

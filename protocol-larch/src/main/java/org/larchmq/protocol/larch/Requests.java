@@ -58,12 +58,20 @@ final class Requests {
     private void read(LarchSession session, FrameType type) {
         switch (type) {
             case RETURN, RETURN_SAYING, SEEN -> settlements.read(session, type, in);
-            case CREDIT, ASK, CLAIM_GROUPS, DRAIN, CREATE_CONSUMER, CLOSE_CONSUMER, BROWSE, UNSUBSCRIBE ->
-                consumers.read(session, type, in);
+            case CREDIT,
+                    ASK,
+                    CLAIM_GROUPS,
+                    DRAIN,
+                    CREATE_CONSUMER,
+                    CLOSE_CONSUMER,
+                    BROWSE,
+                    UNSUBSCRIBE,
+                    DEFINE_SUBSCRIPTION -> consumers.read(session, type, in);
             case COMMIT, COMMIT_NAMED, ROLLBACK, TRANSACTION_OUTCOME, CROSS_SHARD ->
                 transactions.read(session, type, in);
             case SEND_LARGE, PRODUCER, PRODUCER_CLOSED -> sends.read(session, type, in);
-            case OPEN_DESTINATION, RESTORE_DESTINATION, DELETE_DESTINATION -> destinations.read(session, type, in);
+            case OPEN_DESTINATION, OPEN_ROUTED, CONFIRM_ROUTES, RESTORE_DESTINATION, DELETE_DESTINATION ->
+                destinations.read(session, type, in);
             case XA_START, XA_END, XA_PREPARE, XA_COMMIT, XA_ROLLBACK, XA_FORGET, XA_RECOVER ->
                 branches.read(session, type, in);
             case HALF_LISTEN, HALF_PREPARE, HALF_DECIDE -> halves.read(session, type, in);

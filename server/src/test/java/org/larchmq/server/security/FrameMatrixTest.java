@@ -28,6 +28,7 @@ import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.HalfFrames;
+import org.larchmq.wire.RouteFrames;
 import org.larchmq.wire.XaFrames;
 
 /**
@@ -83,6 +84,21 @@ class FrameMatrixTest {
         frame(FrameType.PRODUCER_CLOSED, "", NOTHING, (s, out) -> out.putInt(ID));
         frame(FrameType.SET_CLIENT_ID, "", NOTHING, (s, out) -> out.putInt(ID).putShortString(s.name));
         row(FrameType.OPEN_DESTINATION, "existing", "send|create|delete", NOTHING, s -> s.open(QUEUE, s.name));
+        frame(FrameType.CONFIRM_ROUTES, "", NOTHING, (s, out) -> out.putLong(0));
+        row(
+                FrameType.OPEN_ROUTED,
+                "",
+                "send|create|delete",
+                NOTHING,
+                s -> s.peer.write(new RouteFrames.OpenRouted(ID, QUEUE, s.name, 0)::encode));
+        row(
+                FrameType.DEFINE_SUBSCRIPTION,
+                "",
+                "consume",
+                s -> s.open(TOPIC, s.name),
+                s -> s.peer.write(
+                        new Frames.CreateConsumer(ID, ID, TOPIC, s.name, "", DURABLE, s.name, 0, 0)
+                                ::encodeAsDefinition));
         row(FrameType.OPEN_DESTINATION, "new", "create", NOTHING, s -> s.open(TOPIC, s.name));
         row(FrameType.OPEN_DESTINATION, "temporary", "create", NOTHING, s -> s.open(TEMPORARY, ""));
         row(

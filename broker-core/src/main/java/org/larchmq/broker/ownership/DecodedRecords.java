@@ -1,0 +1,52 @@
+package org.larchmq.broker.ownership;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.ByteReader;
+
+/** The decoded form of the metadata records under one prefix. Only changed records are decoded again. */
+@NullMarked
+final class DecodedRecords<T> {
+    private final Function<ByteReader, T> decoder;
+    private final Map<String, byte[]> encoded = new HashMap<>();
+    private final Map<String, T> decoded = new TreeMap<>();
+
+    DecodedRecords(Function<ByteReader, T> decoder) {
+        this.decoder = decoder;
+    }
+
+    /** Takes over the current records, and returns the added, changed and removed values. */
+    List<T> update(Map<String, byte[]> current) {
+        List<T> changed = new ArrayList<>();
+        current.forEach((key, bytes) -> {
+            if (Arrays.equals(encoded.put(key, bytes), bytes)) return;
+            T value = decoder.apply(new ByteReader(ByteBuffer.wrap(bytes)));
+            decoded.put(key, value);
+            changed.add(value);
+        });
+        if (encoded.size() == current.size()) return changed;
+        encoded.keySet().retainAll(current.keySet());
+        decoded.forEach((key, value) -> {
+            if (!encoded.containsKey(key)) changed.add(value);
+        });
+        decoded.keySet().retainAll(encoded.keySet());
+        return changed;
+    }
+
+    @Nullable
+    T get(String key) {
+        return decoded.get(key);
+    }
+
+    List<T> values() {
+        return List.copyOf(decoded.values());
+    }
+}

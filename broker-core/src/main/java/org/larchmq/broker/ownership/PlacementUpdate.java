@@ -1,0 +1,71 @@
+package org.larchmq.broker.ownership;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.sharding.ClusterMetadata;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.routing.PlacementRule;
+
+/** Collects changes of the placement records for one metadata version. */
+@NullMarked
+public final class PlacementUpdate {
+    private static final String ROOT = "placement/";
+    static final String RULES = ROOT + "rule/";
+    static final String SUBSCRIPTIONS = ROOT + "subscription/";
+    static final String LOCAL_QUEUES = ROOT + "local/";
+
+    private final ClusterMetadata metadata;
+    private final Map<String, byte[]> changes = new TreeMap<>();
+
+    PlacementUpdate(ClusterMetadata metadata) {
+        this.metadata = metadata;
+    }
+
+    public PlacementUpdate put(PlacementRule rule) {
+        return put(RULES + rule.pattern(), rule::encode);
+    }
+
+    public PlacementUpdate put(SubscriptionDefinition definition) {
+        return put(SUBSCRIPTIONS + definition.name().key(), definition::encode);
+    }
+
+    private PlacementUpdate put(String key, Consumer<ByteWriter> value) {
+        ByteWriter out = new ByteWriter(128);
+        value.accept(out);
+        if (!Arrays.equals(metadata.get(key), out.toByteArray())) changes.put(key, out.toByteArray());
+        return this;
+    }
+
+    /** Keeps queues readable on all shards even when no setting names them any more. */
+    public PlacementUpdate rememberLocalQueues(Collection<String> names) {
+        names.forEach(name -> put(LOCAL_QUEUES + name, out -> out.putShortString(name)));
+        return this;
+    }
+
+    public PlacementUpdate remove(PlacementRule rule) {
+        return remove(RULES + rule.pattern());
+    }
+
+    public PlacementUpdate remove(SubscriptionDefinition definition) {
+        return remove(SUBSCRIPTIONS + definition.name().key());
+    }
+
+    private PlacementUpdate remove(String key) {
+        changes.put(key, new byte[0]);
+        return this;
+    }
+
+    public PlacementUpdate removeAll() {
+        metadata.under(ROOT).keySet().forEach(this::remove);
+        return this;
+    }
+
+    /** Throws what {@link ClusterMetadata#write} throws. */
+    public void write() {
+        if (!changes.isEmpty()) metadata.write(changes);
+    }
+}

@@ -1,0 +1,55 @@
+package org.larchmq.broker.ownership;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.routing.ListCodec;
+import org.larchmq.routing.PlacementRule;
+
+/**
+ * A question to a shard about placement. All are idempotent. Layout: kind 1, subject string, proposed rules.
+ *
+ * @param proposed rules that the shard should assume in place of its current ones
+ */
+@NullMarked
+public record ShardQuery(Kind kind, String subject, List<PlacementRule> proposed) {
+    /** The order is part of the layout. */
+    public enum Kind {
+        /** Has the shard committed the caller's metadata version? */
+        APPLIED,
+        /** Has a new owner created the destinations and durable subscriptions of a rule? */
+        PREPARED,
+        /** Have the clients that use a rule confirmed its version? */
+        CONFIRMED,
+        /** Which partitions of a rule still have messages from before its seal? */
+        BACKLOG,
+        /** Which destinations exist under a rule? */
+        DESTINATIONS,
+        /** What would become unreadable under the proposed rules, or if the shard named as subject were removed? */
+        LEFTOVERS,
+        /** Does a topic exist? */
+        TOPIC,
+        /** Is a durable subscription in use? */
+        SUBSCRIPTION_USE,
+        /** Does a durable subscription correspond to its definition? */
+        SUBSCRIPTION_STATE
+    }
+
+    public ShardQuery(Kind kind, String subject) {
+        this(kind, subject, List.of());
+    }
+
+    void encode(ByteWriter out) {
+        ListCodec.writeChoice(out, List.of(Kind.values()), kind);
+        out.putString(subject);
+        ListCodec.write(out, proposed, PlacementRule::encode);
+    }
+
+    static ShardQuery decode(ByteReader in) {
+        return new ShardQuery(
+                ListCodec.readChoice(in, List.of(Kind.values())),
+                in.getString(),
+                ListCodec.read(in, PlacementRule::decode));
+    }
+}

@@ -1,0 +1,112 @@
+package org.larchmq.broker.ownership;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionTerms;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Wildcards;
+import org.larchmq.routing.ListCodec;
+import org.larchmq.routing.Routes;
+
+/**
+ * A durable subscription that exists on shards other than main.
+ *
+ * <pre>
+ * | state    | its shards                     | becomes, once all of them have done so |
+ * | CREATING | create it, and refuse consumers | ACTIVE                                |
+ * | ACTIVE   | accept consumers               |                                        |
+ * | DELETING | end its consumers and delete it | removed                               |
+ *
+ * layout: topic name, isPattern 1, owner name, name, shared 1, noLocal 1, selector string, user name, state 1
+ * </pre>
+ *
+ * @param user whose quota it counts against; empty for none
+ */
+@NullMarked
+public record SubscriptionDefinition(
+        String topic, boolean isPattern, SubscriptionTerms terms, String user, State state) {
+    /** The order is part of the layout. */
+    public enum State {
+        CREATING,
+        ACTIVE,
+        DELETING
+    }
+
+    /** Describes an existing subscription. */
+    public static SubscriptionDefinition of(Subscription subscription) {
+        Destination topic = subscription.destination();
+        return new SubscriptionDefinition(topic.name(), topic.isPattern(), subscription.terms(), "", State.ACTIVE);
+    }
+
+    /** Describes the subscription that a client asks for. */
+    public static SubscriptionDefinition of(Client client, ConsumerRequest.Source source, ConsumerRequest.Terms asked) {
+        var terms = new SubscriptionTerms(
+                client.subscriptionOwner(asked.global()),
+                asked.name(),
+                true,
+                asked.shared(),
+                asked.noLocal() && !asked.shared(),
+                source.selector().isBlank() ? "" : source.selector());
+        return new SubscriptionDefinition(
+                source.name(),
+                source.allowsWildcards() && Wildcards.isPattern(source.name()),
+                terms,
+                client.user(),
+                State.CREATING);
+    }
+
+    public SubscriptionName name() {
+        return new SubscriptionName(terms.owner(), terms.name());
+    }
+
+    /** Ignores {@link #isPattern}: an existing subscription keeps its reading of the topic's name. */
+    public boolean matches(SubscriptionDefinition other) {
+        return topic.equals(other.topic) && terms.equals(other.terms);
+    }
+
+    public List<String> shards(Routes routes) {
+        return routes.readers(DestinationKind.TOPIC, topic);
+    }
+
+    /** A subscription that is only on main needs no definition in the metadata. */
+    public boolean isOnlyOnMain(Routes routes) {
+        return shards(routes).equals(List.of(Routes.MAIN));
+    }
+
+    public SubscriptionDefinition withState(State next) {
+        return new SubscriptionDefinition(topic, isPattern, terms, user, next);
+    }
+
+    void encode(ByteWriter out) {
+        out.putShortString(topic)
+                .putByte(isPattern ? 1 : 0)
+                .putShortString(terms.owner())
+                .putShortString(terms.name());
+        out.putByte(terms.shared() ? 1 : 0)
+                .putByte(terms.noLocal() ? 1 : 0)
+                .putString(terms.selector())
+                .putShortString(user);
+        ListCodec.writeChoice(out, List.of(State.values()), state);
+    }
+
+    static SubscriptionDefinition decode(ByteReader in) {
+        return new SubscriptionDefinition(
+                in.getShortString(),
+                in.getByte() != 0,
+                new SubscriptionTerms(
+                        in.getShortString(),
+                        in.getShortString(),
+                        true,
+                        in.getByte() != 0,
+                        in.getByte() != 0,
+                        in.getString()),
+                in.getShortString(),
+                ListCodec.readChoice(in, List.of(State.values())));
+    }
+}

@@ -1,0 +1,103 @@
+package org.larchmq.broker.placement;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.delivery.Feed;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.Routes;
+
+/** The old owner's side of a release: tracks a {@link SealedBacklog} per change, and tells other shards what is left. */
+@NullMarked
+final class BacklogReporter {
+    private final ShardState state;
+    private final Ownership ownership;
+    private final DestinationPolicy policy;
+    private final Dispatcher dispatcher;
+    private final Map<Long, SealedBacklog> byFence = new HashMap<>();
+
+    BacklogReporter(ShardState state, Ownership ownership, DestinationPolicy policy, Dispatcher dispatcher) {
+        this.state = state;
+        this.ownership = ownership;
+        this.policy = policy;
+        this.dispatcher = dispatcher;
+    }
+
+    void routesChanged() {
+        List<PlacementRule> sealed = ownership.routes().rules().stream()
+                .filter(BacklogReporter::isSealed)
+                .toList();
+        byFence.keySet().retainAll(sealed.stream().map(PlacementRule::fence).toList());
+        sealed.forEach(this::backlogOf);
+    }
+
+    private static boolean isSealed(PlacementRule rule) {
+        return rule.phase() == Phase.SEALING || rule.phase() == Phase.RELEASING;
+    }
+
+    private SealedBacklog backlogOf(PlacementRule rule) {
+        return byFence.computeIfAbsent(rule.fence(), absent -> snapshot(ownership.routes(), List.of(rule)));
+    }
+
+    private SealedBacklog snapshot(Routes routes, List<PlacementRule> rules) {
+        return new SealedBacklog(
+                state,
+                destination -> rules.stream()
+                        .anyMatch(
+                                rule -> Partitions.givesSlots(ownership.self(), routes, rule.pattern(), destination)));
+    }
+
+    /** Answers {@link ShardQuery.Kind#BACKLOG}; for proposed rules, as if they were sealed now. */
+    void answer(ShardQuery query, Consumer<ShardReport> reply) {
+        Routes routes = ownership.routes();
+        if (!query.proposed().isEmpty())
+            reply.accept(report(snapshot(routes.with(query.proposed()), query.proposed())));
+        else
+            reply.accept(routes.rule(query.subject())
+                    .filter(BacklogReporter::isSealed)
+                    .map(rule -> report(backlogOf(rule)))
+                    .orElse(ShardReport.CLEAR));
+    }
+
+    private ShardReport report(SealedBacklog backlog) {
+        List<Subscription> pending = backlog.pending().stream()
+                .filter(subscription -> Partitions.keepsOrder(policy, subscription.destination()))
+                .toList();
+        return new ShardReport(
+                true,
+                ShardReport.abridge(
+                        pending,
+                        subscription -> Partitions.describe(subscription) + " holds back its new owners until "
+                                + condition(backlog, subscription)),
+                pending.stream().map(Partitions::key).toList());
+    }
+
+    private String condition(SealedBacklog backlog, Subscription subscription) {
+        if (backlog.hasUndecided(subscription.destination()))
+            return "the open transactions and transactional messages for it are decided (see 'larchmq transactions list')";
+        long messages = backlog.unsettled(subscription);
+        return (messages == 1 ? "1 older message is" : messages + " older messages are") + " consumed"
+                + cause(subscription);
+    }
+
+    private String cause(Subscription subscription) {
+        if (policy.isPaused(subscription.destination())) return " (it is paused)";
+        if (state.branches().holderOf(subscription) != null) return " (a prepared transaction has received some)";
+        if (dispatcher.consumers(subscription) == 0) return " (it has no consumer)";
+        Feed feed = dispatcher.feed(subscription);
+        if (feed.hasParkedGroups()) return " (a message group is parked)";
+        return feed.hasOnlySelectiveConsumers()
+                ? " (all of its consumers have selectors, which may not match them)"
+                : "";
+    }
+}

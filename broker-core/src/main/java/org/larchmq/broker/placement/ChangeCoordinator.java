@@ -1,0 +1,151 @@
+package org.larchmq.broker.placement;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.PlacementUpdate;
+import org.larchmq.broker.ownership.Retries;
+import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.topology.TopicSubscriptions;
+import org.larchmq.broker.topology.Topology;
+import org.larchmq.routing.FormerOwners;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.Routes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Advances placement changes on main. The phase in the metadata is all its state, so the next leader simply continues.
+ *
+ * <pre>
+ * | phase     | ends when                                                                                       |
+ * | PREPARING | new owners have the destinations and subscriptions, and clients of old owners have confirmed     |
+ * | SEALING   | all old owners have committed the seal                                                          |
+ * | RELEASING | all old owners have settled what they accepted before the seal                                  |
+ * </pre>
+ */
+@NullMarked
+final class ChangeCoordinator {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeCoordinator.class);
+
+    /** An unset rule without former owners only fences off clients that were disconnected during its last change. */
+    private static final int MAX_TOMBSTONES = 256;
+
+    private final CommitCycle cycle;
+    private final Ownership ownership;
+    private final TopicSubscriptions subscriptions;
+    private final ShardQueries queries;
+    private final Set<PlacementRule> running = new HashSet<>();
+
+    ChangeCoordinator(CommitCycle cycle, Topology topology, ShardQueries queries) {
+        this.cycle = cycle;
+        this.ownership = topology.ownership();
+        this.subscriptions = topology.subscriptions();
+        this.queries = queries;
+    }
+
+    void routesChanged() {
+        if (!ownership.isMain()) return;
+        Routes routes = ownership.routes();
+        List<PlacementRule> changing =
+                routes.rules().stream().filter(PlacementRule::isChanging).toList();
+        running.retainAll(changing);
+        for (PlacementRule rule : changing) if (running.add(rule)) poll(rule, 0);
+        if (routes.isSharded())
+            cycle.later(() -> Retries.attempt(ownership.update().rememberLocalQueues(routes.localQueues())::write));
+    }
+
+    private void poll(PlacementRule rule, long delayMillis) {
+        if (!running.contains(rule)) return;
+        checkPhase(rule, report -> {
+            long nextMillis = Retries.nextDelayMillis(delayMillis, report);
+            Runnable retry = () -> cycle.runLater(nextMillis, () -> poll(rule, nextMillis));
+            if (!report.isClear()) retry.run();
+            else if (rule.phase() == Phase.RELEASING)
+                findUnusedFormerOwners(rule, unused -> advance(rule, unused, retry));
+            else advance(rule, List.of(), retry);
+        });
+    }
+
+    /** Reports what keeps a rule from its next phase. Works on any shard. */
+    void checkPhase(PlacementRule rule, Consumer<ShardReport> then) {
+        List<String> givers = rule.route().givers();
+        List<String> takers = rule.route().takers();
+        ShardQuery prepared = new ShardQuery(ShardQuery.Kind.PREPARED, rule.pattern());
+        switch (rule.phase()) {
+            case PREPARING ->
+                queries.ask(
+                        takers,
+                        prepared,
+                        ifClear(givers, new ShardQuery(ShardQuery.Kind.CONFIRMED, rule.pattern()), then));
+            case SEALING -> queries.ask(givers, new ShardQuery(ShardQuery.Kind.APPLIED, ""), then);
+            // the new owners copy again, for destinations that were created just before the seal
+            case RELEASING ->
+                queries.ask(
+                        takers,
+                        prepared,
+                        ifClear(givers, new ShardQuery(ShardQuery.Kind.BACKLOG, rule.pattern()), then));
+            case STABLE, UNSET -> then.accept(ShardReport.CLEAR);
+        }
+    }
+
+    private Consumer<ShardReport> ifClear(List<String> shards, ShardQuery next, Consumer<ShardReport> then) {
+        return report -> {
+            if (report.isClear()) queries.ask(shards, next, then);
+            else then.accept(report);
+        };
+    }
+
+    /** A shard that never had one of the destinations needs no pruning, and their consumers should not depend on it. */
+    private void findUnusedFormerOwners(PlacementRule rule, Consumer<List<String>> then) {
+        PlacementRule finished = rule.advance(ownership.nextVersion());
+        ShardQuery query =
+                new ShardQuery(ShardQuery.Kind.LEFTOVERS, "", List.of(finished.withFormer(FormerOwners.NONE)));
+        queries.askEach(
+                finished.former().shards(),
+                query,
+                reports -> then.accept(reports.keySet().stream()
+                        .filter(shard -> ShardReport.CLEAR.equals(reports.get(shard)))
+                        .toList()));
+    }
+
+    private void advance(PlacementRule rule, List<String> pruned, Runnable retry) {
+        if (!running.contains(rule)) return;
+        PlacementRule next = rule.advance(ownership.nextVersion());
+        if (Retries.attempt(() -> write(List.of(next.withFormer(next.former().without(pruned)))))
+                .isPresent()) retry.run();
+    }
+
+    /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */
+    void write(List<PlacementRule> rules) {
+        Routes next = ownership.routes().with(rules);
+        PlacementUpdate update = ownership.update();
+        rules.forEach(update::put);
+        for (Subscription subscription : subscriptions.durable()) {
+            SubscriptionDefinition local = SubscriptionDefinition.of(subscription);
+            SubscriptionDefinition defined = ownership.definition(local.name());
+            if (defined == null && !local.isOnlyOnMain(next)) update.put(local);
+            if (defined != null && defined.state() == SubscriptionDefinition.State.ACTIVE && defined.isOnlyOnMain(next))
+                update.remove(defined);
+        }
+        next.rules().stream()
+                .filter(rule ->
+                        rule.phase() == Phase.UNSET && rule.former().shards().isEmpty())
+                .sorted(Comparator.comparingLong(PlacementRule::version).reversed())
+                .skip(MAX_TOMBSTONES)
+                .forEach(update::remove);
+        update.write();
+        for (PlacementRule rule : rules)
+            LOG.info("Placement of '{}' on {}: {}", rule.pattern(), rule.to(), rule.phase());
+    }
+}

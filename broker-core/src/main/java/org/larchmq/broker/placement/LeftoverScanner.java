@@ -1,0 +1,156 @@
+package org.larchmq.broker.placement;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.query.SelectedMessages;
+import org.larchmq.broker.session.MessageFilter;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
+import org.larchmq.store.io.StoreException;
+
+/** Lists what a shard would strand if it were pruned from some rules, or removed. */
+@NullMarked
+final class LeftoverScanner {
+    private static final int MESSAGES_PER_STEP = 200;
+    private static final int BYTES_PER_STEP = 256 << 10;
+
+    private final ShardState state;
+    private final CommitCycle cycle;
+    private final Ownership ownership;
+    private final Dispatcher dispatcher;
+
+    LeftoverScanner(Foundation core, Ownership ownership, Dispatcher dispatcher) {
+        this.state = core.state();
+        this.cycle = core.cycle();
+        this.ownership = ownership;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Answers {@link ShardQuery.Kind#LEFTOVERS}. The report has an item if any destination is affected, even an empty one. */
+    void answer(ShardQuery query, Consumer<ShardReport> reply) {
+        if (query.subject().equals(ownership.self())) {
+            reply.accept(ShardReport.ofObstacles(everything()));
+            return;
+        }
+        Routes next = ownership.routes().with(query.proposed());
+        List<Destination> lost = state.destinations().stream()
+                .filter(each -> !each.isTraceTopic() && isLost(next, each.kind(), each.name()))
+                .toList();
+        List<String> sample = lost.stream().limit(1).map(Destination::name).toList();
+        List<String> stored = contents(lost);
+        if (lost.isEmpty() || !stored.isEmpty()) {
+            reply.accept(ShardReport.ofObstacles(stored).withItems(sample));
+            return;
+        }
+        Set<String> found = new TreeSet<>();
+        Deque<BooleanSupplier> scans = new ArrayDeque<>();
+        for (String name : next.localQueues()) {
+            Destination queue = state.find(false, name);
+            if (queue != null) scans.add(deadLetterScan(queue, next, found));
+        }
+        runScans(scans, () -> {
+            found.addAll(contents(lost)); // dead letters may have been redriven meanwhile
+            reply.accept(ShardReport.ofObstacles(List.copyOf(found)).withItems(sample));
+        });
+    }
+
+    private boolean isLost(Routes next, DestinationKind kind, String name) {
+        return ownership.isReader(kind, name) && !next.readers(kind, name).contains(ownership.self());
+    }
+
+    /** Returns a step that scans some messages, and says whether more are left. A redrive needs the origin on this shard. */
+    private BooleanSupplier deadLetterScan(Destination queue, Routes next, Set<String> found) {
+        SelectedMessages messages = new SelectedMessages(
+                queue.onlySubscription(),
+                dispatcher,
+                "begin",
+                MessageFilter.ALL,
+                (place, deliveries, message, trail) -> {
+                    if (trail != null && isLost(next, trail.originKind(), trail.originName()))
+                        found.add(queue + " has dead letters from '" + trail.originName() + "'");
+                });
+        return () -> {
+            try {
+                return !queue.isGone() && messages.next(MESSAGES_PER_STEP, BYTES_PER_STEP);
+            } catch (StoreException | ProtocolException e) {
+                found.add(queue + " cannot be read: " + e.getMessage());
+                return false;
+            }
+        };
+    }
+
+    private void runScans(Deque<BooleanSupplier> scans, Runnable then) {
+        if (scans.isEmpty()) {
+            then.run();
+            return;
+        }
+        if (!scans.element().getAsBoolean()) scans.remove();
+        cycle.later(() -> runScans(scans, then));
+    }
+
+    private List<String> everything() {
+        List<String> found = contents(state.destinations().stream()
+                .filter(each -> !each.isTraceTopic())
+                .toList());
+        if (state.branches().size() > 0) found.add(state.branches().size() + " transactions are prepared");
+        if (state.crossShard().size() > 0)
+            found.add(state.crossShard().size() + " cross-shard commits are not confirmed by their participants");
+        return found;
+    }
+
+    private List<String> contents(List<Destination> destinations) {
+        Map<Integer, Long> staged = new HashMap<>();
+        for (long id : state.openTransactions().ids())
+            state.openTransactions()
+                    .forEach(
+                            id,
+                            (destinationId, physicalOffset, entryBytes, isDelayed) ->
+                                    staged.merge(destinationId, 1L, Long::sum));
+        List<String> found = new ArrayList<>();
+        for (Destination destination : destinations) {
+            List<String> counts = new ArrayList<>();
+            addCount(counts, destination.unsettledMessages() + uncommitted(destination), "pending");
+            addCount(counts, destination.delayedMessages(), "scheduled");
+            addCount(
+                    counts,
+                    staged.getOrDefault(destination.id(), 0L) + state.halves().messagesFor(destination.id()),
+                    "undecided");
+            addCount(
+                    counts,
+                    destination.retention() == null
+                            ? 0
+                            : destination.retention().messages(),
+                    "retained");
+            if (!counts.isEmpty()) found.add(destination + " has messages (" + String.join(", ", counts) + ")");
+        }
+        return found;
+    }
+
+    private static long uncommitted(Destination destination) {
+        return destination.lanes().stream()
+                .mapToLong(lane -> lane.logged().endOffset() - lane.visibleEnd())
+                .sum();
+    }
+
+    private static void addCount(List<String> counts, long messages, String state) {
+        if (messages > 0) counts.add(messages + " " + state);
+    }
+}

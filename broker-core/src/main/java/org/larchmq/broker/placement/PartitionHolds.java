@@ -1,0 +1,157 @@
+package org.larchmq.broker.placement;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Pauses;
+import org.larchmq.broker.journal.PlacementEntry.PartitionsReleased;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.Retries;
+import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.ReleasedPartitions;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.Route;
+
+/**
+ * The new owner's side of a release: holds back a partition until each shard that gave it slots has reported it drained.
+ * It asks those shards directly, so a release does not need main.
+ */
+@NullMarked
+final class PartitionHolds {
+    private static final int IDS_PER_ENTRY = 1_000;
+
+    private final Foundation core;
+    private final ReleasedPartitions released;
+    private final Ownership ownership;
+    private final DestinationPolicy policy;
+    private final ShardQueries queries;
+    private final Pauses pauses;
+    private final Map<Long, IncomingChange> byFence = new TreeMap<>();
+
+    PartitionHolds(
+            Foundation core, Ownership ownership, DestinationPolicy policy, ShardQueries queries, Pauses pauses) {
+        this.core = core;
+        this.released = core.state().released();
+        this.ownership = ownership;
+        this.policy = policy;
+        this.queries = queries;
+        this.pauses = pauses;
+    }
+
+    boolean isHeld(Subscription subscription) {
+        if (byFence.isEmpty()) return false;
+        for (IncomingChange change : byFence.values()) {
+            if (change.concerns(subscription) && !change.isDrained(subscription))
+                return Partitions.keepsOrder(policy, subscription.destination());
+        }
+        return false;
+    }
+
+    int count() {
+        return byFence.isEmpty()
+                ? 0
+                : (int) subscriptions().filter(this::isHeld).count();
+    }
+
+    private Stream<Subscription> subscriptions() {
+        return core.state().destinations().stream().flatMap(destination -> destination.subscriptions().stream());
+    }
+
+    void routesChanged() {
+        Set<Long> running = new HashSet<>();
+        for (PlacementRule rule : ownership.routes().rules()) {
+            if (rule.phase() != Phase.RELEASING || !rule.route().takers().contains(ownership.self())) continue;
+            running.add(rule.fence());
+            IncomingChange change = new IncomingChange(rule);
+            if (byFence.putIfAbsent(rule.fence(), change) == null)
+                giversIn(rule.route().moves()).forEach(giver -> change.poll(giver, 0));
+        }
+        if (byFence.keySet().retainAll(running)) pauses.settingsChanged();
+    }
+
+    /** Drops the durable records of finished changes. */
+    void forgetFinished() {
+        for (long fence : released.fences()) if (!byFence.containsKey(fence)) log(fence, List.of());
+    }
+
+    /** A full disk is harmless here: without the entry, the next leader asks the old owners again. */
+    private void log(long fence, List<Integer> subscriptionIds) {
+        Retries.attempt(() -> core.journal().append(new PartitionsReleased(fence, subscriptionIds)));
+    }
+
+    private List<String> giversIn(Collection<Route.Move> moves) {
+        return moves.stream()
+                .filter(move -> move.to().equals(ownership.self()))
+                .map(Route.Move::from)
+                .distinct()
+                .toList();
+    }
+
+    private final class IncomingChange {
+        final PlacementRule rule;
+        final Map<Destination, List<String>> givers = new WeakHashMap<>();
+
+        /** The keys of the partitions that each old owner has not drained; absent until it has answered. */
+        final Map<String, Set<String>> pendingByGiver = new HashMap<>();
+
+        IncomingChange(PlacementRule rule) {
+            this.rule = rule;
+        }
+
+        boolean concerns(Subscription subscription) {
+            return subscription.isDurable()
+                    && !giversOf(subscription).isEmpty()
+                    && !released.contains(rule.fence(), subscription);
+        }
+
+        List<String> giversOf(Subscription subscription) {
+            return givers.computeIfAbsent(
+                    subscription.destination(),
+                    destination -> giversIn(Partitions.moves(ownership.routes(), rule.pattern(), destination)));
+        }
+
+        boolean isDrained(Subscription subscription) {
+            for (String giver : giversOf(subscription)) {
+                Set<String> pending = pendingByGiver.get(giver);
+                if (pending == null || pending.contains(Partitions.key(subscription))) return false;
+            }
+            return true;
+        }
+
+        void poll(String giver, long delayMillis) {
+            queries.ask(List.of(giver), new ShardQuery(ShardQuery.Kind.BACKLOG, rule.pattern()), report -> {
+                if (!byFence.containsKey(rule.fence())) return;
+                if (report.isComplete()) update(giver, new HashSet<>(report.items()));
+                if (report.isClear()) return;
+                long nextMillis = Retries.nextDelayMillis(delayMillis, report);
+                core.cycle().runLater(nextMillis, () -> poll(giver, nextMillis));
+            });
+        }
+
+        /** A drained partition stays drained, even if the old owner's next leader lists it again. */
+        void update(String giver, Set<String> pending) {
+            Set<String> known = pendingByGiver.putIfAbsent(giver, pending);
+            if (known != null && !known.retainAll(pending)) return;
+            List<Integer> ids = subscriptions()
+                    .filter(subscription -> concerns(subscription) && isDrained(subscription))
+                    .map(Subscription::id)
+                    .toList();
+            for (int from = 0; from < ids.size(); from += IDS_PER_ENTRY)
+                log(rule.fence(), ids.subList(from, Math.min(ids.size(), from + IDS_PER_ENTRY)));
+            pauses.settingsChanged();
+        }
+    }
+}

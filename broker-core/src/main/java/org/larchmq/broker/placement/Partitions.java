@@ -1,0 +1,57 @@
+package org.larchmq.broker.placement;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.ownership.SubscriptionName;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.routing.Route;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.RulePatterns;
+
+/** A partition is this shard's part of a queue or durable subscription. */
+@NullMarked
+final class Partitions {
+    private Partitions() {}
+
+    /** Names a partition alike on all shards. */
+    static String key(Subscription subscription) {
+        return subscription.destination().isTopic()
+                ? SubscriptionName.of(subscription).key()
+                : subscription.destination().name();
+    }
+
+    static String describe(Subscription subscription) {
+        Destination destination = subscription.destination();
+        return destination.isTopic()
+                ? SubscriptionName.of(subscription) + " of " + destination
+                : destination.toString();
+    }
+
+    /** Returns the moves by which the change of one rule affects a destination. */
+    static List<Route.Move> moves(Routes routes, String pattern, Destination destination) {
+        if (destination.isTraceTopic()
+                || (!destination.isPattern() && !RulePatterns.covers(pattern, destination.name()))) return List.of();
+        List<Route> sources = destination.isPattern()
+                ? routes.sources(DestinationKind.TOPIC, destination.name())
+                : List.of(routes.route(destination.name()));
+        return sources.stream()
+                .filter(route -> route.rule().pattern().equals(pattern))
+                .flatMap(route -> route.moves().stream())
+                .toList();
+    }
+
+    static boolean givesSlots(String shard, Routes routes, String pattern, Destination destination) {
+        return moves(routes, pattern, destination).stream()
+                .anyMatch(move -> move.from().equals(shard));
+    }
+
+    /** Dead-letter queues have no order across shards, and often no consumer that would drain them. */
+    static boolean keepsOrder(DestinationPolicy policy, Destination destination) {
+        return policy.of(destination, DestinationSettings.ORDERING) == DestinationSettings.Ordering.KEY
+                && !policy.isDeadLetterQueue(destination);
+    }
+}

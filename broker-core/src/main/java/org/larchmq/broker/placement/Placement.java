@@ -1,0 +1,74 @@
+package org.larchmq.broker.placement;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.delivery.Dispatcher;
+import org.larchmq.broker.door.Rooms;
+import org.larchmq.broker.door.Sessions;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.sharding.Sharding;
+import org.larchmq.broker.subscription.SubscriptionCoordinator;
+import org.larchmq.broker.subscription.TopologyReconciler;
+import org.larchmq.broker.topology.Topology;
+
+/** Assembles a shard's parts in placement changes, for one leadership. */
+@NullMarked
+public final class Placement {
+    private final Ownership ownership;
+    private final TopologyReconciler reconciler;
+    private final SubscriptionCoordinator subscriptions;
+    private final BacklogReporter backlogs;
+    private final PartitionHolds holds;
+    private final ChangeCoordinator coordinator;
+    private final RoutePublisher publisher;
+    private final PlacementAdmin admin;
+
+    public Placement(Rooms rooms, Sharding sharding, ShardQueries queries, Sessions sessions, Dispatcher dispatcher) {
+        Foundation core = rooms.shard();
+        Topology topology = rooms.topology();
+        DestinationPolicy policy = rooms.settings().policy();
+        this.ownership = topology.ownership();
+        this.subscriptions = rooms.subscriptions();
+        this.reconciler = new TopologyReconciler(core, topology, queries);
+        this.backlogs = new BacklogReporter(core.state(), ownership, policy, dispatcher);
+        this.holds = new PartitionHolds(core, ownership, policy, queries, dispatcher.pauses());
+        this.coordinator = new ChangeCoordinator(core.cycle(), topology, queries);
+        this.publisher = new RoutePublisher(sessions, ownership, core.clock());
+        this.admin = new PlacementAdmin(core.cycle(), sharding, topology, queries, coordinator, publisher, holds);
+
+        OwnerPreparation preparation = new OwnerPreparation(core.state(), topology, reconciler, queries);
+        queries.serve(ShardQuery.Kind.PREPARED, preparation::prepare);
+        queries.serve(ShardQuery.Kind.DESTINATIONS, preparation::listDestinations);
+        queries.serve(ShardQuery.Kind.CONFIRMED, publisher::awaitConfirmations);
+        queries.serve(ShardQuery.Kind.BACKLOG, backlogs::answer);
+        queries.serve(ShardQuery.Kind.LEFTOVERS, new LeftoverScanner(core, ownership, dispatcher)::answer);
+        ownership.onRoutesChanged(this::routesChanged);
+        ownership.onDefinitionChanged(publisher::definitionChanged);
+        ownership.onPublished(publisher::publish);
+        dispatcher.pauses().holdAlso(holds::isHeld);
+        holds.routesChanged(); // a session may open before begin()
+    }
+
+    /** Resumes the changes that an earlier leader has left unfinished. */
+    public void begin() {
+        if (!ownership.isSharded()) return;
+        reconciler.reconcileAll();
+        routesChanged();
+        subscriptions.begin();
+    }
+
+    private void routesChanged() {
+        publisher.routesChanged();
+        backlogs.routesChanged();
+        holds.routesChanged();
+        holds.forgetFinished();
+        coordinator.routesChanged();
+    }
+
+    public PlacementAdmin admin() {
+        return admin;
+    }
+}

@@ -1,0 +1,103 @@
+package org.larchmq.broker.placement;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.state.OpenTransactions;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.UndecidedVisitor;
+
+/**
+ * The messages that an old owner accepted before a seal and has not settled. For each partition it waits until the
+ * transactions and half messages of that time are decided, then notes the ends of the lanes, and waits for the cursors to
+ * pass them.
+ *
+ * <p>Nothing is logged. A new leader takes a new snapshot, which includes all that the old one did.
+ */
+@NullMarked
+final class SealedBacklog {
+    private final Map<Destination, Deque<BooleanSupplier>> undecided = new HashMap<>();
+    private final Set<Subscription> pending = new LinkedHashSet<>();
+    private final Map<Destination, List<LaneEnd>> ends = new HashMap<>();
+
+    private record LaneEnd(int priority, long logged, long inMemory) {}
+
+    SealedBacklog(ShardState state, Predicate<Destination> isSealed) {
+        for (Destination destination : state.destinations()) {
+            if (!isSealed.test(destination)) continue;
+            undecided.put(destination, new ArrayDeque<>(0));
+            destination.subscriptions().stream().filter(Subscription::isDurable).forEach(pending::add);
+        }
+        OpenTransactions transactions = state.openTransactions();
+        for (long id : transactions.ids())
+            transactions.forEach(id, waitWhile(state, () -> transactions.hasMessages(id)));
+        HalfMessages halves = state.halves();
+        for (HalfMessages.Half half : halves.some(0, Integer.MAX_VALUE)) {
+            halves.forEach(
+                    half.producerId(),
+                    half.sequence(),
+                    waitWhile(state, () -> halves.find(half.producerId(), half.sequence()) != null));
+        }
+        pending.removeIf(this::isDrained);
+    }
+
+    private UndecidedVisitor waitWhile(ShardState state, BooleanSupplier isUndecided) {
+        Consumer<Destination> add = destination -> {
+            Deque<BooleanSupplier> waits = undecided.get(destination);
+            if (waits != null && !isUndecided.equals(waits.peekLast())) waits.add(isUndecided);
+        };
+        return (destinationId, physicalOffset, entryBytes, isDelayed) -> {
+            Destination destination = state.destination(destinationId);
+            if (isDelayed || destination == null) return;
+            add.accept(destination);
+            state.patterns().matching(destination).forEach(add);
+        };
+    }
+
+    /** Returns the partitions that are not drained yet. */
+    List<Subscription> pending() {
+        pending.removeIf(this::isDrained);
+        return List.copyOf(pending);
+    }
+
+    private boolean isDrained(Subscription subscription) {
+        return subscription.isGone() || (!hasUndecided(subscription.destination()) && unsettled(subscription) == 0);
+    }
+
+    boolean hasUndecided(Destination destination) {
+        Deque<BooleanSupplier> waits = Objects.requireNonNull(undecided.get(destination));
+        while (!waits.isEmpty() && !waits.element().getAsBoolean()) waits.remove();
+        return !waits.isEmpty();
+    }
+
+    /** The first call fixes the ends of the lanes, so it must wait until nothing is undecided. */
+    long unsettled(Subscription subscription) {
+        long messages = 0;
+        for (LaneEnd end : ends.computeIfAbsent(subscription.destination(), SealedBacklog::laneEnds)) {
+            messages += subscription.logged(end.priority).unsettled(end.logged);
+            messages += subscription.inMemory(end.priority).unsettled(end.inMemory);
+        }
+        return messages;
+    }
+
+    private static List<LaneEnd> laneEnds(Destination destination) {
+        return destination.lanes().stream()
+                .map(lane -> new LaneEnd(
+                        lane.priority(),
+                        lane.logged().endOffset(),
+                        lane.inMemory().endOffset()))
+                .toList();
+    }
+}

@@ -1,0 +1,261 @@
+package org.larchmq.broker.subscription;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.commit.CommitCycle;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.Retries;
+import org.larchmq.broker.ownership.ShardQueries;
+import org.larchmq.broker.ownership.ShardQuery;
+import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.ownership.SubscriptionDefinition.State;
+import org.larchmq.broker.ownership.SubscriptionName;
+import org.larchmq.broker.ownership.WaitCycles;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.topology.TopicSubscriptions;
+import org.larchmq.broker.topology.Topology;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.Routes;
+
+/**
+ * Creates, replaces and deletes durable subscriptions of placed topics, on main. A request writes the first state of a
+ * {@link SubscriptionDefinition}; the transition is completed in the background, if need be by the next leader.
+ */
+@NullMarked
+public final class SubscriptionCoordinator {
+    private static final long TIMEOUT_MILLIS = 20_000;
+
+    private final ShardState state;
+    private final CommitCycle cycle;
+    private final TopicSubscriptions subscriptions;
+    private final Ownership ownership;
+    private final ShardQueries queries;
+    private final Map<SubscriptionName, Transition> transitions = new HashMap<>();
+
+    /** A creation or deletion that waits for shards. */
+    private static final class Transition {
+        final Set<Runnable> waiting = new LinkedHashSet<>();
+        List<String> obstacles = List.of();
+    }
+
+    /** The checks that depend on the requesting user. Each throws {@link ProtocolException} to reject the request. */
+    interface Authorizer {
+        void checkCreate(SubscriptionDefinition wanted, boolean topicExists, boolean replaces);
+
+        void checkUse(SubscriptionDefinition existing);
+
+        void deleted(SubscriptionDefinition existing);
+    }
+
+    public SubscriptionCoordinator(Foundation core, Topology topology, ShardQueries queries) {
+        this.state = core.state();
+        this.cycle = core.cycle();
+        this.subscriptions = topology.subscriptions();
+        this.ownership = topology.ownership();
+        this.queries = queries;
+        ownership.onDefinitionChanged(this::resume);
+    }
+
+    /** Resumes the transitions of an earlier leader. */
+    public void begin() {
+        ownership.definitions().forEach(definition -> resume(definition.name()));
+    }
+
+    /** Completes when the subscription exists on all of its shards. One that is only on main is left to its first consumer. */
+    CompletableFuture<Long> define(SubscriptionDefinition wanted, Authorizer authorizer) {
+        Request request = new Request(wanted.name());
+        request.run(() -> request.define(wanted, authorizer));
+        return request.result;
+    }
+
+    /** Deletes a defined subscription on all of its shards, and returns how many messages it had. */
+    public CompletableFuture<Long> delete(SubscriptionName name, boolean dryRun) {
+        Request request = new Request(name);
+        request.run(() -> request.delete(dryRun, request::finish));
+        return request.result;
+    }
+
+    private @Nullable SubscriptionDefinition current(SubscriptionName name) {
+        SubscriptionDefinition defined = ownership.definition(name);
+        Subscription local = name.findIn(state);
+        return defined != null || local == null ? defined : SubscriptionDefinition.of(local);
+    }
+
+    /** Includes main, where a forgotten copy would count as a subscription of its own. */
+    private Set<String> shardsOf(SubscriptionDefinition definition) {
+        Set<String> shards = new TreeSet<>(definition.shards(ownership.routes()));
+        shards.add(Routes.MAIN);
+        return shards;
+    }
+
+    private void resume(SubscriptionName name) {
+        if (!ownership.isMain() || transitions.containsKey(name)) return;
+        Transition transition = new Transition();
+        transitions.put(name, transition);
+        poll(name, transition, 0);
+    }
+
+    private void poll(SubscriptionName name, Transition transition, long delayMillis) {
+        SubscriptionDefinition definition = ownership.definition(name);
+        if (definition == null || definition.state() == State.ACTIVE) {
+            transitions.remove(name);
+            List.copyOf(transition.waiting).forEach(Runnable::run);
+            return;
+        }
+        Set<String> shards = shardsOf(definition);
+        queries.ask(shards, new ShardQuery(ShardQuery.Kind.SUBSCRIPTION_STATE, name.key()), report -> {
+            transition.obstacles = report.obstacles();
+            boolean isCurrent =
+                    definition.equals(ownership.definition(name)) && shards.containsAll(shardsOf(definition));
+            if (report.isClear() && isCurrent)
+                Retries.attempt(() -> complete(definition))
+                        .ifPresent(refusal -> transition.obstacles = List.of(refusal.why()));
+            if (transition.obstacles.isEmpty()) {
+                poll(name, transition, 0);
+                return;
+            }
+            long nextMillis = Retries.nextDelayMillis(delayMillis, report);
+            cycle.runLater(nextMillis, () -> poll(name, transition, nextMillis));
+        });
+    }
+
+    private void complete(SubscriptionDefinition definition) {
+        if (definition.state() == State.DELETING)
+            ownership.update().remove(definition).write();
+        else ownership.update().put(definition.withState(State.ACTIVE)).write();
+    }
+
+    /** Other requests may change the subscription while this one waits, so each step looks at it again. */
+    private final class Request {
+        final CompletableFuture<Long> result = new CompletableFuture<>();
+        final SubscriptionName name;
+        long deletedMessages;
+
+        Request(SubscriptionName name) {
+            this.name = name;
+            if (!ownership.isMain())
+                fail(ErrorCode.ILLEGAL_STATE, "durable subscriptions are created and deleted through shard 'main'");
+        }
+
+        void define(SubscriptionDefinition wanted, Authorizer authorizer) {
+            Runnable again = () -> define(wanted, authorizer);
+            SubscriptionDefinition existing = current(name);
+            if (existing != null) authorizer.checkUse(existing);
+            if (existing != null && (existing.state() == State.DELETING || existing.matches(wanted))) {
+                if (existing.state() != State.ACTIVE) afterTransition(again);
+                else ask(shardsOf(existing), ShardQuery.Kind.APPLIED, "", report -> finish());
+                return;
+            }
+            if (existing != null && existing.terms().shared() != wanted.terms().shared()) {
+                throw new ProtocolException(
+                        ErrorCode.SUBSCRIPTION_CONFLICT,
+                        "the durable " + name + " is " + (existing.terms().shared() ? "shared" : "not shared")
+                                + "; use it as such, unsubscribe it, or choose another name");
+            }
+            ask(wanted.shards(ownership.routes()), ShardQuery.Kind.TOPIC, wanted.topic(), report -> {
+                if (!Objects.equals(existing, current(name))) {
+                    again.run();
+                    return;
+                }
+                report.requireClear(ErrorCode.SHARD_UNAVAILABLE, name + " cannot be created");
+                authorizer.checkCreate(wanted, !report.items().isEmpty(), existing != null);
+                checkNoCycle(wanted);
+                if (existing != null) {
+                    delete(false, () -> {
+                        authorizer.deleted(existing);
+                        again.run();
+                    });
+                } else if (wanted.isOnlyOnMain(ownership.routes())) {
+                    finish();
+                } else {
+                    ownership.update().put(wanted).write();
+                    afterTransition(again);
+                }
+            });
+        }
+
+        private void checkNoCycle(SubscriptionDefinition wanted) {
+            if (WaitCycles.find(ownership.routes().sources(DestinationKind.TOPIC, wanted.topic()))
+                    .isEmpty()) return;
+            throw new ProtocolException(
+                    ErrorCode.ILLEGAL_STATE,
+                    "the topics of '" + wanted.topic()
+                            + "' are being exchanged between shards; subscribe when 'larchmq placement list' shows no change");
+        }
+
+        void delete(boolean dryRun, Runnable then) {
+            SubscriptionDefinition existing = ownership.definition(name);
+            if (existing == null) {
+                deletedMessages =
+                        subscriptions.findUnused(name.owner(), name.name()).unsettled();
+                if (!dryRun) subscriptions.unsubscribe(name.owner(), name.name());
+                then.run();
+                return;
+            }
+            ask(shardsOf(existing), ShardQuery.Kind.SUBSCRIPTION_USE, name.key(), report -> {
+                report.requireClear(ErrorCode.SUBSCRIPTION_IN_USE, name + " cannot be deleted or replaced");
+                deletedMessages =
+                        report.items().stream().mapToLong(Long::parseLong).sum();
+                SubscriptionDefinition now = current(name);
+                if (dryRun || now == null || !now.matches(existing)) {
+                    then.run();
+                    return;
+                }
+                ownership.update().put(existing.withState(State.DELETING)).write();
+                afterTransition(then);
+            });
+        }
+
+        private void ask(Collection<String> shards, ShardQuery.Kind kind, String subject, Consumer<ShardReport> step) {
+            queries.ask(shards, new ShardQuery(kind, subject), report -> run(() -> step.accept(report)));
+        }
+
+        private void afterTransition(Runnable step) {
+            resume(name);
+            Transition transition = transitions.get(name);
+            if (transition == null) {
+                step.run();
+                return;
+            }
+            Runnable waiter = () -> run(step);
+            transition.waiting.add(waiter);
+            cycle.runLater(TIMEOUT_MILLIS, () -> {
+                if (!transition.equals(transitions.get(name))) return;
+                transition.waiting.remove(waiter);
+                fail(
+                        ErrorCode.SHARD_UNAVAILABLE,
+                        "the change of " + name
+                                + " has not reached all of its shards, and continues in the background: "
+                                + String.join("; ", transition.obstacles));
+            });
+        }
+
+        void run(Runnable step) {
+            if (!result.isDone()) Retries.attempt(step).ifPresent(refusal -> fail(refusal.code(), refusal.why()));
+        }
+
+        void finish() {
+            cycle.whenCommitted(null, () -> result.complete(deletedMessages));
+            cycle.schedule();
+        }
+
+        private void fail(ErrorCode code, String why) {
+            result.completeExceptionally(new ProtocolException(code, why));
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.larchmq.message.DestinationKind.QUEUE;
+import static org.larchmq.message.DestinationKind.TOPIC;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.SlotTable;
+
+/** One seed: random placement commands on three shards under load, with power losses, stalled disks and network partitions. */
+public final class PlacementRun {
+    private static final int STEP_MILLIS = 10;
+    private static final int STEPS = 1_500;
+    private static final List<String> PATTERNS = List.of("s.>", "s.>", "s.q", "s.t.>", ">");
+
+    public final SimulatedShards shards;
+    public final GroupHistory history = new GroupHistory();
+
+    /** Further workloads may be added before {@link #run}. The rules cover names that begin with {@code s.}. */
+    public final List<RoutedClient> clients = new ArrayList<>();
+
+    private final Set<SimulatedBroker> stalled = new LinkedHashSet<>();
+    private final List<CompletableFuture<PlacementResult>> commands = new ArrayList<>();
+    private final Set<Long> switches = new HashSet<>();
+
+    public PlacementRun(long seed) {
+        shards = new SimulatedShards(
+                seed, SimulatedBroker.SETTINGS.with(DestinationSettings.MAX_DELIVERIES, "1000"), "main", "b", "c");
+    }
+
+    /** Runs the standard workload for a range of seeds, and returns how many changes reached their switch. */
+    static int check(long firstSeed, long seeds) {
+        int switched = 0;
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            try {
+                switched += new PlacementRun(seed).withStandardLoad().run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+        return switched;
+    }
+
+    private PlacementRun withStandardLoad() {
+        int consumers = 1 + shards.random.nextInt(2);
+        for (int i = 0; i < consumers; i++) {
+            clients.add(new PartitionConsumer(shards, history.reader("queue", "s.q"), "s.q", ""));
+            clients.add(new PartitionConsumer(shards, history.reader("shared", "s.t.a"), "s.t.a", "shared"));
+        }
+        if (shards.oneIn(2))
+            clients.add(
+                    new PartitionConsumer(shards, history.reader("wildcard", "s.t.a", "s.t.b"), "s.t.*", "wildcard"));
+        for (int i = 0; i < 30; i++) step();
+        clients.add(new PipelinedProducer(shards, history, 1, QUEUE, "s.q").withUngrouped(consumers == 1));
+        clients.add(new PipelinedProducer(shards, history, 2, TOPIC, "s.t.a").withUngrouped(consumers == 1));
+        clients.add(new PipelinedProducer(shards, history, 3, TOPIC, "s.t.b"));
+        for (int id = 4; id < 8; id += 2) {
+            clients.add(new TwoPhaseProducer(shards, history, id, QUEUE, "s.q"));
+            clients.add(new TwoPhaseProducer(shards, history, id + 1, TOPIC, "s.t.a"));
+        }
+        return this;
+    }
+
+    /** Runs with faults, then without until everything is consumed. Returns how many changes reached their switch. */
+    public int run() {
+        shards.network.maxDelayMillis = shards.random.nextInt(20);
+        shards.network.lossRate = shards.oneIn(3) ? 0.01 : 0;
+        for (int i = 0; i < STEPS; i++) {
+            if (shards.oneIn(100)) injectFault();
+            if (shards.oneIn(30)) repair();
+            if (shards.oneIn(20) && shards.broker(Routes.MAIN) != null)
+                commands.add(shards.submit(this::randomCommand));
+            step();
+        }
+        repair();
+        shards.network.lossRate = 0;
+        clients.forEach(client -> client.isFinishing = true);
+        for (int i = 0; i < 6_000 && !isSettled(); i++) step();
+        assertThat(history.outstanding())
+                .as("lost or stuck under %s", shards.routes())
+                .isEmpty();
+        assertThat(isSettled())
+                .as("all shards are empty and stable under %s", shards.routes())
+                .isTrue();
+        for (CompletableFuture<PlacementResult> command : commands) {
+            if (command.isCompletedExceptionally())
+                assertThatThrownBy(command::join).hasCauseInstanceOf(ProtocolException.class);
+        }
+        return switches.size();
+    }
+
+    private boolean isSettled() {
+        return clients.stream().allMatch(RoutedClient::isIdle)
+                && shards.routes().rules().stream().noneMatch(PlacementRule::isChanging)
+                && shards.names.stream()
+                        .map(shard -> shards.broker(shard).shard.state())
+                        .allMatch(state -> state.branches().size() == 0
+                                && state.released().fences().isEmpty()
+                                && state.destinations().stream().allMatch(each -> each.unsettledMessages() == 0));
+    }
+
+    private void step() {
+        clients.forEach(RoutedClient::step);
+        shards.advance(STEP_MILLIS);
+        if (shards.broker(Routes.MAIN) == null) return;
+        for (PlacementRule rule : shards.routes().rules())
+            if (rule.phase() == PlacementRule.Phase.RELEASING) switches.add(rule.fence());
+    }
+
+    private void injectFault() {
+        String shard = shards.pick(shards.names);
+        SimulatedBroker broker = shards.broker(shard);
+        switch (shards.random.nextInt(4)) {
+            case 0 -> shards.network.cut(shard, shards.pick(shards.names));
+            case 1 -> shards.network.isolate(shard);
+            case 2 -> shards.crash(shard);
+            default -> {
+                if (broker != null && stalled.add(broker)) broker.holdFlushes();
+            }
+        }
+    }
+
+    private void repair() {
+        for (String shard : shards.names) {
+            if (stalled.contains(shards.broker(shard)) && shards.oneIn(2)) shards.crash(shard);
+            shards.start(shard);
+        }
+        stalled.forEach(SimulatedBroker::releaseFlushes);
+        stalled.clear();
+        shards.network.heal();
+    }
+
+    private CompletableFuture<PlacementResult> randomCommand(PlacementAdmin admin) {
+        String pattern = shards.pick(PATTERNS);
+        List<String> owners = Stream.generate(() -> shards.pick(shards.names))
+                .limit(1 + shards.random.nextInt(4))
+                .toList();
+        return switch (shards.random.nextInt(9)) {
+            case 0 -> admin.unset(pattern, false, false);
+            case 1 -> admin.cancel(pattern, false);
+            case 2, 3 -> admin.prune(pattern, false);
+            case 4 -> admin.drain(owners.get(0), false, false);
+            default ->
+                admin.set(
+                        pattern,
+                        owners,
+                        shards.oneIn(4) ? SlotTable.By.NAME : SlotTable.By.KEY,
+                        false,
+                        shards.oneIn(10));
+        };
+    }
+}

@@ -1,0 +1,116 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.sharding.SimulatedShardNetwork;
+import org.larchmq.routing.Routes;
+import org.larchmq.store.io.DiskFile;
+import org.larchmq.store.io.DiskWrapper;
+import org.larchmq.store.io.SimulatedClock;
+import org.larchmq.store.io.SimulatedDisk;
+
+/** Real shards on simulated disks, with one clock and a simulated network. A restart stands for a change of leader. */
+public final class SimulatedShards {
+    public final Random random;
+    public final SimulatedShardNetwork network;
+    public final List<String> names;
+    public final SimulatedClock clock = new SimulatedClock();
+
+    private final BrokerSettings settings;
+    private final Map<String, SimulatedDisk> disks = new TreeMap<>();
+    private final Map<String, SimulatedBroker> running = new TreeMap<>();
+
+    public SimulatedShards(long seed, BrokerSettings settings, String... names) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.network = new SimulatedShardNetwork(random);
+        this.settings = settings;
+        this.names = List.of(names);
+        this.names.forEach(this::start);
+        advance(500);
+    }
+
+    /** Null while the shard is down. */
+    public SimulatedBroker broker(String shard) {
+        return running.get(shard);
+    }
+
+    public SimulatedDisk disk(String shard) {
+        return disks.computeIfAbsent(shard, absent -> new SimulatedDisk(random.nextLong()));
+    }
+
+    public void start(String shard) {
+        if (running.containsKey(shard)) return;
+        running.put(
+                shard,
+                new SimulatedBroker(
+                        new DiskWrapper(disk(shard), this::slow),
+                        clock,
+                        true,
+                        false,
+                        settings,
+                        new SimulatedBroker.SmallLog(64 << 10, random),
+                        loop -> network.attach(shard, loop)));
+    }
+
+    /** Only slow flushes run beside the event loop, where {@link SimulatedBroker#holdFlushes} can stall them. */
+    private DiskFile slow(DiskFile file) {
+        if (!file.path().contains("commitlog/")) return file;
+        return new DiskWrapper.File(file) {
+            @Override
+            public void force(boolean metadata) {
+                clock.advanceMillis(2);
+                super.force(metadata);
+            }
+        };
+    }
+
+    /** Cuts the power, so that uncommitted entries may be lost. */
+    public void crash(String shard) {
+        if (running.remove(shard) == null) return;
+        network.detach(shard);
+        disks.put(shard, disk(shard).afterPowerLoss());
+    }
+
+    public void advance(long millis) {
+        if (running.isEmpty()) clock.advanceMillis(millis);
+        network.advance(millis);
+        running.forEach((shard, broker) -> {
+            if (broker.failure != null) throw new AssertionError("shard " + shard + " has failed", broker.failure);
+        });
+    }
+
+    public <T> CompletableFuture<T> submit(Function<PlacementAdmin, CompletableFuture<T>> command) {
+        return broker(Routes.MAIN)
+                .shard
+                .administrator()
+                .submit(administrator -> command.apply(administrator.placement()));
+    }
+
+    /** Lets time pass until the result is there. */
+    public <T> T await(CompletableFuture<T> result) {
+        for (int i = 0; i < 6_000 && !result.isDone(); i++) advance(10);
+        assertThat(result).isDone();
+        return result.join();
+    }
+
+    public Routes routes() {
+        return broker(Routes.MAIN).shard.door().routes();
+    }
+
+    public <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    public boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
+    }
+}
