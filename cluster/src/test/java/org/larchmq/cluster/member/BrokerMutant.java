@@ -1,5 +1,7 @@
 package org.larchmq.cluster.member;
 
+import org.larchmq.broker.shard.MutatedClasses;
+
 /** Faults that are planted in a copy of a broker's source, one each, to show that the simulation would see them. */
 enum BrokerMutant {
     NO_LEASE_BEFORE_DISPATCH(
@@ -45,16 +47,10 @@ enum BrokerMutant {
             "false"),
     LOST_VOTERS_FORGOTTEN("cluster", "cluster.quorum.core.Rules", "candidate.compareTo(votersEnd) >= 0", "true");
 
-    final String module;
-    final String className;
-    final String original;
-    final String planted;
+    final MutatedClasses.Mutation mutation;
 
     /** @param original stands exactly once in the source of the class */
     BrokerMutant(String module, String className, String original, String planted) {
-        this.module = module;
-        this.className = "org.larchmq." + className;
-        this.original = original;
-        this.planted = planted;
+        this.mutation = new MutatedClasses.Mutation(module, "org.larchmq." + className, original, planted);
     }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
+import org.larchmq.broker.shard.MutatedClasses;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.shard.SimulatedClient.Delivery;
 import org.larchmq.cluster.quorum.LogEnd;
@@ -32,7 +33,7 @@ class BrokerScenariosTest {
     private void guards(BrokerMutant mutant, String otherwise, String story) throws IOException {
         BrokerSimulation.quietly(() ->
                 assertThatCode(() -> MutatedClasses.call(getClass(), story)).doesNotThrowAnyException());
-        MutatedClasses mutated = new MutatedClasses(mutant, directory);
+        MutatedClasses mutated = new MutatedClasses(mutant.mutation, directory);
         BrokerSimulation.quietly(() -> assertThatThrownBy(() -> MutatedClasses.call(mutated.copyOf(getClass()), story))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining(otherwise));

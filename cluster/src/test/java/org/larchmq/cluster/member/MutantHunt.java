@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.larchmq.broker.shard.MutatedClasses;
 
 /**
  * Prints the first seed of {@link StormRun} that finds each {@link BrokerMutant}. A program, to be run in the directory of this
@@ -19,7 +20,7 @@ public final class MutantHunt {
                 : Stream.of(arguments).skip(1).map(BrokerMutant::valueOf).toList();
         for (BrokerMutant mutant : mutants) {
             Path directory = Files.createDirectories(Path.of("target", "mutants", mutant.name()));
-            Class<?> simulation = new MutatedClasses(mutant, directory).copyOf(BrokerSimulation.class);
+            Class<?> simulation = new MutatedClasses(mutant.mutation, directory).copyOf(BrokerSimulation.class);
             try {
                 MutatedClasses.call(simulation, "check", 1L, seeds);
                 System.out.println(mutant + ": not found in " + seeds + " seeds");

@@ -1,4 +1,4 @@
-package org.larchmq.cluster.member;
+package org.larchmq.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,11 +15,14 @@ import javax.tools.ToolProvider;
  * Loads all classes of this project a second time, one of them compiled from a source with a planted fault. So a mutant is a
  * change of the code that a broker runs, and that code needs no switch for it.
  */
-final class MutatedClasses extends ClassLoader {
+public final class MutatedClasses extends ClassLoader {
     private final Path directory;
 
-    /** @param directory takes the mutant's source and classes */
-    MutatedClasses(BrokerMutant mutant, Path directory) throws IOException {
+    /** Replaces a text that occurs exactly once in the source of a class. */
+    public record Mutation(String module, String className, String original, String planted) {}
+
+    /** Writes the mutant's source and classes to the directory. */
+    public MutatedClasses(Mutation mutant, Path directory) throws IOException {
         super(MutatedClasses.class.getClassLoader());
         this.directory = directory;
         Path original = Path.of("..", mutant.module, "src/main/java", mutant.className.replace('.', '/') + ".java");
@@ -41,12 +44,12 @@ final class MutatedClasses extends ClassLoader {
         assertThat(exitCode).as("%s", errors).isZero();
     }
 
-    Class<?> copyOf(Class<?> type) throws ClassNotFoundException {
+    public Class<?> copyOf(Class<?> type) throws ClassNotFoundException {
         return loadClass(type.getName());
     }
 
     /** Calls a static method of a class or of its copy, and throws what that throws. */
-    static Object call(Class<?> type, String name, Object... arguments) throws Throwable {
+    public static Object call(Class<?> type, String name, Object... arguments) throws Throwable {
         for (Method method : type.getDeclaredMethods()) {
             if (!method.getName().equals(name)) continue;
             method.setAccessible(true);

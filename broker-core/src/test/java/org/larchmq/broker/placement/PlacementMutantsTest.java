@@ -1,0 +1,44 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.broker.shard.MutatedClasses;
+
+/** Removes one safety rule at a time from the broker's source, and expects the seeded simulation to notice. */
+@Tag("integration")
+class PlacementMutantsTest {
+    enum Mutant {
+        NO_SEAL("ownership.SessionRoutes", "if (accepts(handle, message))", "if (!target.destination.isGone())"),
+        EARLY_RELEASE("placement.SealedBacklog", "unsettled(subscription) == 0", "true"),
+        UNDECIDED_IGNORED("placement.SealedBacklog", "if (isDelayed || destination == null)", "if (true)"),
+        LATE_SUBSCRIPTION(
+                "subscription.TopologyReconciler",
+                "if (wanted != null) topology",
+                "if (wanted != null && !ownership.routes().ruleFor(wanted.topic()).isChanging()) topology");
+
+        private final String className;
+        private final String original;
+        private final String planted;
+
+        Mutant(String className, String original, String planted) {
+            this.className = "org.larchmq.broker." + className;
+            this.original = original;
+            this.planted = planted;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {
+        var mutation = new MutatedClasses.Mutation("broker-core", mutant.className, mutant.original, mutant.planted);
+        Class<?> run = new MutatedClasses(mutation, directory).copyOf(PlacementRun.class);
+        assertThatThrownBy(() -> MutatedClasses.call(run, "check", 1L, 40L))
+                .hasMessageContaining("lost or ")
+                .satisfies(caught -> System.out.println(mutant + ": " + caught.getMessage()));
+    }
+}

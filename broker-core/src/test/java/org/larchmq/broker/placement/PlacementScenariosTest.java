@@ -1,0 +1,393 @@
+package org.larchmq.broker.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.larchmq.message.DestinationKind.QUEUE;
+import static org.larchmq.message.DestinationKind.TOPIC;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.shard.Draft;
+import org.larchmq.broker.shard.Reply;
+import org.larchmq.broker.shard.SimulatedBroker;
+import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.SlotTable.By;
+import org.larchmq.routing.Slots;
+
+/** The rules and refusals of placement, one at a time, on simulated shards. */
+class PlacementScenariosTest {
+    private static final int SHARED_DURABLE = SimulatedClient.SHARED | SimulatedClient.DURABLE;
+
+    private final SimulatedShards shards = new SimulatedShards(1, SimulatedBroker.SETTINGS, "main", "b", "c");
+    private long sequence;
+
+    private SimulatedClient connect(String shard) {
+        SimulatedClient client = connectSilent(shard);
+        client.session.confirmRoutes(Long.MAX_VALUE);
+        return client;
+    }
+
+    private SimulatedClient connectSilent(String shard) {
+        SimulatedClient client = shards.broker(shard).connect("").opensItself();
+        client.session.followRoutes();
+        return client;
+    }
+
+    private <T> T await(Consumer<Consumer<T>> request) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        request.accept(answer::complete);
+        return shards.await(answer);
+    }
+
+    private Reply ask(Consumer<Consumer<Reply>> request) {
+        return await(request);
+    }
+
+    private <T> T admin(Function<PlacementAdmin, CompletableFuture<T>> command) {
+        return shards.await(shards.submit(command));
+    }
+
+    private void assertRefused(Function<PlacementAdmin, CompletableFuture<PlacementResult>> command, String... texts) {
+        assertThatThrownBy(() -> admin(command)).hasMessageContainingAll(texts);
+    }
+
+    private PlacementResult place(String pattern, String... owners) {
+        return admin(admin -> admin.set(pattern, List.of(owners), By.KEY, false, false));
+    }
+
+    private void set(String pattern, String setting, String value) {
+        shards.await(shards.broker("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().set(pattern, setting, value)));
+        shards.advance(100);
+    }
+
+    private int open(SimulatedClient client, DestinationKind kind, String name) {
+        return (int) ask(then -> client.session.openRouted(
+                        client.request(then),
+                        kind,
+                        name,
+                        shards.routes().route(name).version()))
+                .value();
+    }
+
+    private byte[] encode(Draft draft) {
+        return SimulatedClient.tracked(draft.encode(++sequence, shards.clock.currentTimeMillis()));
+    }
+
+    private ErrorCode send(SimulatedClient client, int handle, Draft draft) {
+        return await(then -> client.send(handle, encode(draft), then));
+    }
+
+    private void store(String shard, DestinationKind kind, String name, Draft draft) {
+        SimulatedClient client = connect(shard);
+        assertThat(send(client, open(client, kind, name), draft)).isEqualTo(ErrorCode.OK);
+        client.disconnect();
+    }
+
+    private SimulatedClient consume(String shard, String queue) {
+        SimulatedClient client = connect(shard);
+        client.consume(1, QUEUE, queue, "", 100, reply -> {});
+        shards.advance(100);
+        return client;
+    }
+
+    private void drain(String shard, String queue) {
+        SimulatedClient client = consume(shard, queue);
+        ask(then -> client.acknowledge(true, then, new long[] {1, 1, client.deliveries.size()}));
+        client.disconnect();
+        shards.advance(1_000);
+    }
+
+    private Reply define(String topic, String selector) {
+        SimulatedClient client = connect("main");
+        return ask(then -> client.session.defineSubscription(
+                client.request(then),
+                new ConsumerRequest.Source(TOPIC, topic, selector, true),
+                new ConsumerRequest.Terms("audit", true, true, false)));
+    }
+
+    /** The shard applies the next metadata version, but cannot commit it. */
+    private void stallAtNextVersion(String shard) {
+        SimulatedBroker broker = shards.broker(shard);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        broker.shard.sharding().metadata().onApplied(() -> {
+            if (isFirst.getAndSet(false)) broker.holdFlushes();
+        });
+    }
+
+    private ShardState state(String shard) {
+        return shards.broker(shard).shard.state();
+    }
+
+    private List<String> shardsWithSubscription() {
+        return shards.names.stream()
+                .filter(shard -> state(shard).findSubscription(true, "", "audit") != null)
+                .toList();
+    }
+
+    @Test
+    void unusedNamesLeaveNoFormerOwner() {
+        assertThat(place("q", "b").isDone()).isTrue();
+        assertThat(shards.routes().readers(QUEUE, "q")).containsExactly("b");
+        assertThat(ask(then -> connect("main").consume(1, QUEUE, "q", "", 1, then))
+                        .code())
+                .isEqualTo(ErrorCode.STALE_ROUTE);
+        SimulatedClient lost = connect("c");
+        assertThat(send(lost, open(lost, QUEUE, "q"), new Draft())).isEqualTo(ErrorCode.STALE_ROUTE);
+        assertThat(state("c").find(false, "q")).isNull();
+    }
+
+    @Test
+    void onlyTheOwnerTakesAGroupUnlessOrderingIsOff() {
+        place("q", "b", "c");
+        SimulatedClient other = connect("b".equals(shards.routes().route("q").owner(Slots.of("k"))) ? "c" : "b");
+        assertThat(send(other, open(other, QUEUE, "q"), new Draft().key("k"))).isEqualTo(ErrorCode.STALE_ROUTE);
+        set("queue://q", "ordering", "none");
+        assertThat(send(other, open(other, QUEUE, "q"), new Draft().key("k"))).isEqualTo(ErrorCode.OK);
+        assertThat(place("q", "main").isDone()).isTrue();
+    }
+
+    @Test
+    void resendIsStoredBeforeStaleAndStaleBeforeRefusedBefore() {
+        SimulatedClient first = connect("main");
+        long position = shards.broker("main").position();
+        byte[] stored = encode(new Draft());
+        byte[] missing = encode(new Draft());
+        first.send(open(first, QUEUE, "q"), stored, code -> {});
+        store("main", QUEUE, "other", new Draft());
+        place("q", "main", "b");
+        SimulatedClient second = connect("main");
+        List<ErrorCode> answers = Stream.of(stored, missing)
+                .map(message ->
+                        this.<ErrorCode>await(then -> second.resend(position, second.queue("q"), message, then)))
+                .toList();
+        assertThat(answers).containsExactly(ErrorCode.OK, ErrorCode.STALE_ROUTE);
+    }
+
+    @Test
+    void staleRouteWaitsForTheSealAndOutlastsACancel() {
+        place("q", "b");
+        SimulatedClient sender = connectSilent("b");
+        int handle = open(sender, QUEUE, "q");
+        assertThat(place("q", "c").details()).anyMatch(line -> line.contains("has not confirmed"));
+        stallAtNextVersion("b");
+        sender.session.confirmRoutes(sender.routes.version());
+        shards.advance(1_000);
+        assertThat(shards.routes().ruleFor("q").phase()).isEqualTo(Phase.SEALING);
+        CompletableFuture<ErrorCode> answer = new CompletableFuture<>();
+        sender.send(handle, encode(new Draft()), answer::complete);
+        shards.advance(100);
+        assertThat(answer).isNotDone();
+        admin(admin -> admin.cancel("q", false));
+        shards.broker("b").releaseFlushes();
+        assertThat(shards.await(answer)).isEqualTo(ErrorCode.STALE_ROUTE);
+        shards.advance(500);
+        assertThat(send(sender, handle, new Draft())).isEqualTo(ErrorCode.STALE_ROUTE);
+        store("b", QUEUE, "q", new Draft());
+    }
+
+    @Test
+    void subscriberThatDoesNotConfirmIsDisconnected() {
+        SimulatedClient subscriber = connectSilent("main");
+        SimulatedClient unrelated = connectSilent("main");
+        subscriber.subscribe(1, "t.*", "", 0, "", 1, reply -> {});
+        assertThat(place("t.a", "b").isDone()).isFalse();
+        shards.advance(7_000);
+        assertThat(subscriber.isGone()).isTrue();
+        assertThat(unrelated.isGone()).isFalse();
+        assertThat(shards.routes().ruleFor("t.a").phase()).isEqualTo(Phase.STABLE);
+    }
+
+    @Test
+    void partitionsAreReleasedOneByOneWithoutMainAndStayReleased() {
+        place("q.>", "b");
+        store("b", QUEUE, "q.1", new Draft().persistent(false));
+        store("b", QUEUE, "q.2", new Draft());
+        assertThat(admin(admin -> admin.set("q.>", List.of("c"), null, false, true))
+                        .details())
+                .contains(
+                        "'q.>': 256 of 256 slots move from b to c",
+                        "shard 'b': queue 'q.2' holds back its new owners until 1 older message is consumed (it has no consumer)");
+        assertThat(place("q.>", "c").isDone()).isFalse();
+        assertRefused(admin -> admin.cancel("q.>", false), "already store");
+        assertRefused(admin -> admin.drain("c", false, false), "still changing");
+        store("c", QUEUE, "q.1", new Draft());
+        store("c", QUEUE, "q.2", new Draft());
+        assertThat(shards.broker("c").shard.administrator().placement().heldPartitions())
+                .isEqualTo(2);
+        shards.crash("main");
+        drain("b", "q.1");
+        shards.crash("b");
+        shards.crash("c");
+        shards.start("c");
+        assertThat(consume("c", "q.1").deliveries).hasSize(1);
+        SimulatedClient held = consume("c", "q.2");
+        shards.start("main");
+        shards.advance(3_000);
+        assertThat(held.deliveries).isEmpty();
+        List<String> progress = admin(admin -> admin.progress("q.2"));
+        assertThat(progress).anyMatch(line -> line.contains("shard 'b' is unavailable"));
+        admin(admin -> admin.release("q.>", false));
+        shards.advance(100);
+        assertThat(held.deliveries).hasSize(1);
+    }
+
+    @Test
+    void messagesStagedBeforeTheSealCommitAndGoFirst() {
+        SimulatedClient sender = connect("main");
+        sender.send(1, open(sender, QUEUE, "q"), encode(new Draft()), code -> {});
+        assertThat(place("q", "b").details()).anyMatch(line -> line.contains("are decided"));
+        assertThat(ask(then -> sender.commit(1, List.of(), List.of(), then)).code())
+                .isEqualTo(ErrorCode.OK);
+        store("b", QUEUE, "q", new Draft());
+        SimulatedClient held = consume("b", "q");
+        shards.advance(1_000);
+        assertThat(held.deliveries).isEmpty();
+        drain("main", "q");
+        assertThat(held.deliveries).hasSize(1);
+    }
+
+    @Test
+    void parkedGroupIsNamedAsTheCause() {
+        set("queue://q", DestinationSettings.ORDERING_EXHAUSTED.name(), "park");
+        store("main", QUEUE, "q", new Draft().key("k"));
+        failEveryAttempt("main", "q");
+        assertThat(place("q", "b").details()).anyMatch(line -> line.contains("a message group is parked"));
+    }
+
+    private SimulatedClient failEveryAttempt(String shard, String queue) {
+        SimulatedClient consumer = consume(shard, queue);
+        for (int attempt = 1; attempt <= SimulatedBroker.MAX_DELIVERIES; attempt++) {
+            consumer.giveBack(true, reply -> {}, new long[] {1, attempt, 1});
+            shards.advance(100);
+        }
+        return consumer;
+    }
+
+    @Test
+    void pruneAndRemoveListWhatTheyWouldStrand() {
+        place("q", "c");
+        store("c", QUEUE, "q", new Draft());
+        failEveryAttempt("c", "q").disconnect();
+        store("c", QUEUE, "q", new Draft().dueAfter(3_000));
+        assertRefused(admin -> admin.removeShard("c", false), "shard drain c", "'q'");
+        assertThat(admin(admin -> admin.drain("c", false, false)).isDone()).isTrue();
+        assertThat(state("main").find(false, "q")).isNotNull();
+        assertRefused(admin -> admin.removeShard("c", true, false), "1 scheduled", "'DLQ' has messages (1 pending)");
+        shards.advance(4_000);
+        drain("c", "q");
+        assertRefused(admin -> admin.prune("q", false), "dead letters from 'q'");
+        drain("c", "DLQ");
+        admin(admin -> admin.prune("q", false));
+        assertThat(state("c").find(false, "q")).isNull();
+        admin(admin -> admin.removeShard("c", false));
+        admin(admin -> admin.removeShard("b", false));
+        assertThat(shards.routes().rules()).isEmpty();
+        store("main", QUEUE, "q", new Draft());
+    }
+
+    @Test
+    void lostShardIsRemovedOnlyByForce() {
+        place("t", "b", "c");
+        define("t", "");
+        shards.crash("c");
+        assertThat(admin(admin -> admin.drain("c", false, false)).isDone()).isFalse();
+        assertRefused(admin -> admin.removeShard("c", false), "shard 'c' is unavailable");
+        admin(admin -> admin.removeShard("c", true, false));
+        shards.advance(2_000);
+        assertThat(shards.routes().ruleFor("t").isChanging()).isFalse();
+        assertThat(shards.routes().ruleFor("t").former().shards()).isEmpty();
+    }
+
+    @Test
+    void olderClientsAreListedAndCutOffOnlyByForce() {
+        SimulatedClient old = shards.broker("main").connect("");
+        int handle = old.queue("q");
+        old.consume(1, QUEUE, "q", "", 1, reply -> {});
+        assertRefused(admin -> admin.set("q", List.of("b"), null, false, false), "--force", "loses queue 'q'");
+        admin(admin -> admin.set("q", List.of("main", "b"), By.KEY, true, false));
+        assertThat(send(old, handle, new Draft())).isEqualTo(ErrorCode.UNSUPPORTED);
+        assertThat(old.session.consumers().all()).isEmpty();
+        assertThat(ask(then -> old.open(QUEUE, "q", then)).text()).contains("upgrade the client");
+        assertThat(ask(then -> old.consume(2, QUEUE, "DLQ", "", 1, then)).code())
+                .isEqualTo(ErrorCode.OK);
+        assertThat(send(old, old.queue("other"), new Draft())).isEqualTo(ErrorCode.OK);
+    }
+
+    @Test
+    void durableSubscriptionIsCreatedReplacedAndDeletedOnAllItsShards() {
+        place("t.>", "b", "c");
+        place("u", "c");
+        SimulatedClient consumer = connect("b");
+        assertThat(ask(then -> consumer.subscribe(1, "t.*", "audit", SHARED_DURABLE, "", 1, then))
+                        .code())
+                .isEqualTo(ErrorCode.SUBSCRIPTION_UNKNOWN);
+        assertThat(define("t.*", "a = = 1").code()).isEqualTo(ErrorCode.INVALID_SELECTOR);
+        assertThat(define("t.*", "").code()).isEqualTo(ErrorCode.OK);
+        assertThat(shardsWithSubscription()).containsExactly("b", "c");
+        assertThat(ask(then -> consumer.subscribe(1, "t.*", "audit", SHARED_DURABLE, "", 1, then))
+                        .code())
+                .isEqualTo(ErrorCode.OK);
+        assertThat(define("u", "").code()).isEqualTo(ErrorCode.SUBSCRIPTION_IN_USE);
+        consumer.disconnect();
+        assertThat(define("u", "").code()).isEqualTo(ErrorCode.OK);
+        assertThat(shardsWithSubscription()).containsExactly("c");
+        shards.network.isolate("c");
+        assertThat(ask(then -> connect("main").unsubscribe("audit", then)).code())
+                .isEqualTo(ErrorCode.SHARD_UNAVAILABLE);
+        shards.network.heal();
+        shards.advance(4_000);
+        assertThat(ask(then -> connect("main").unsubscribe("audit", then)).code())
+                .isEqualTo(ErrorCode.OK);
+        assertThat(shardsWithSubscription()).isEmpty();
+    }
+
+    @Test
+    void nextLeaderOfMainFinishesASubscription() {
+        place("t", "b", "c");
+        stallAtNextVersion("c");
+        assertThat(define("t", "").text()).contains("continues in the background", "shard 'c'");
+        shards.crash("main");
+        shards.crash("c");
+        shards.names.forEach(shards::start);
+        shards.advance(4_000);
+        assertThat(ask(then -> connect("c").subscribe(1, "t", "audit", SHARED_DURABLE, "", 1, then))
+                        .code())
+                .isEqualTo(ErrorCode.OK);
+    }
+
+    @Test
+    void changeWaitsForANewOwnerWithAFullDisk() {
+        ask(then -> connect("main").subscribe(1, "t", "audit", SHARED_DURABLE, "", 1, then));
+        shards.broker("b").fillTheLog(shards.disk("b"), 100_000);
+        assertThat(place("t", "b").isDone()).isFalse();
+        store("main", TOPIC, "t", new Draft());
+        shards.disk("b").capacity(1L << 30);
+        shards.advance(10_000);
+        assertThat(shardsWithSubscription()).containsExactly("main", "b");
+        assertThat(shards.routes().ruleFor("t").phase()).isEqualTo(Phase.RELEASING);
+    }
+
+    @Test
+    void changesThatCouldDeadlockAreRefused() {
+        admin(admin -> admin.set("t.>", List.of("b", "c"), By.NAME, false, false));
+        define("t.*", "");
+        assertRefused(
+                admin -> admin.set("t.>", List.of("b", "c"), By.KEY, false, false), "both give and take", "'audit'");
+        assertRefused(admin -> admin.set("q", List.of("b", "c"), null, false, false), "--by key");
+        assertRefused(admin -> admin.set("q", List.of("x"), null, false, false), "main, b, c");
+    }
+}
