@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.CommitCycle;
 import org.larchmq.broker.sharding.CallResult;
 import org.larchmq.broker.sharding.ShardService;
@@ -66,12 +68,34 @@ public final class ShardQueries {
         sharding.calls().whenDurable(() -> {
             if (targets.isEmpty()) then.accept(reports);
             for (String shard : targets) {
-                sharding.calls().call(shard, ShardService.PLACEMENT, request.toByteArray(), result -> {
+                call(shard, request.toByteArray(), timeoutMillis(query), result -> {
                     reports.put(shard, decode(shard, result));
                     if (reports.size() == targets.size()) then.accept(reports);
                 });
             }
         });
+    }
+
+    /** Shorter than the timeouts of clients and commands, so that they learn which shard is silent. */
+    private static long timeoutMillis(ShardQuery query) {
+        return switch (query.kind()) {
+            case LEFTOVERS -> 25_000;
+            case PREPARED -> 8_000;
+            default -> 5_000;
+        };
+    }
+
+    private void call(String shard, byte[] request, long timeoutMillis, Consumer<CallResult> then) {
+        AtomicReference<@Nullable Consumer<CallResult>> waiting = new AtomicReference<>(then);
+        Consumer<CallResult> once = result -> {
+            Consumer<CallResult> first = waiting.getAndSet(null);
+            if (first != null) first.accept(result);
+        };
+        sharding.calls().call(shard, ShardService.PLACEMENT, request, once);
+        cycle.runLater(
+                timeoutMillis,
+                () -> once.accept(
+                        new CallResult.Unavailable("no answer within " + timeoutMillis / 1_000 + " s", true)));
     }
 
     private ShardReport decode(String shard, CallResult result) {
