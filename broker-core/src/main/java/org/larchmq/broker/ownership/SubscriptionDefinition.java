@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.ConsumerRequest.GroupStart;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.SubscriptionTerms;
@@ -23,14 +24,14 @@ import org.larchmq.routing.Routes;
  * | ACTIVE   | accept consumers               |                                        |
  * | DELETING | end its consumers and delete it | removed                               |
  *
- * layout: topic name, isPattern 1, owner name, name, shared 1, noLocal 1, selector string, user name, state 1
+ * layout: topic name, isPattern 1, owner name, name, shared 1, noLocal 1, selector string, groupStart 1, user name, state 1
  * </pre>
  *
  * @param user whose quota it counts against; empty for none
  */
 @NullMarked
 public record SubscriptionDefinition(
-        String topic, boolean isPattern, SubscriptionTerms terms, String user, State state) {
+        String topic, boolean isPattern, SubscriptionTerms terms, GroupStart groupStart, String user, State state) {
     /** The order is part of the layout. */
     public enum State {
         CREATING,
@@ -41,7 +42,13 @@ public record SubscriptionDefinition(
     /** Describes an existing subscription. */
     public static SubscriptionDefinition of(Subscription subscription) {
         Destination topic = subscription.destination();
-        return new SubscriptionDefinition(topic.name(), topic.isPattern(), subscription.terms(), "", State.ACTIVE);
+        return new SubscriptionDefinition(
+                topic.name(),
+                topic.isPattern(),
+                subscription.terms(),
+                subscription.isGroup() ? GroupStart.AUTO : GroupStart.NONE,
+                "",
+                State.ACTIVE);
     }
 
     /** Describes the subscription that a client asks for. */
@@ -57,6 +64,7 @@ public record SubscriptionDefinition(
                 source.name(),
                 source.allowsWildcards() && Wildcards.isPattern(source.name()),
                 terms,
+                asked.groupStart(),
                 client.user(),
                 State.CREATING);
     }
@@ -70,6 +78,11 @@ public record SubscriptionDefinition(
         return topic.equals(other.topic) && terms.equals(other.terms);
     }
 
+    /** A consumer group changes its selector in place, and keeps its backlog. */
+    public boolean isGroup() {
+        return groupStart != GroupStart.NONE;
+    }
+
     public List<String> shards(Routes routes) {
         return routes.readers(DestinationKind.TOPIC, topic);
     }
@@ -80,7 +93,7 @@ public record SubscriptionDefinition(
     }
 
     public SubscriptionDefinition withState(State next) {
-        return new SubscriptionDefinition(topic, isPattern, terms, user, next);
+        return new SubscriptionDefinition(topic, isPattern, terms, groupStart, user, next);
     }
 
     void encode(ByteWriter out) {
@@ -88,10 +101,9 @@ public record SubscriptionDefinition(
                 .putByte(isPattern ? 1 : 0)
                 .putShortString(terms.owner())
                 .putShortString(terms.name());
-        out.putByte(terms.shared() ? 1 : 0)
-                .putByte(terms.noLocal() ? 1 : 0)
-                .putString(terms.selector())
-                .putShortString(user);
+        out.putByte(terms.shared() ? 1 : 0).putByte(terms.noLocal() ? 1 : 0).putString(terms.selector());
+        ListCodec.writeChoice(out, List.of(GroupStart.values()), groupStart);
+        out.putShortString(user);
         ListCodec.writeChoice(out, List.of(State.values()), state);
     }
 
@@ -106,6 +118,7 @@ public record SubscriptionDefinition(
                         in.getByte() != 0,
                         in.getByte() != 0,
                         in.getString()),
+                ListCodec.readChoice(in, List.of(GroupStart.values())),
                 in.getShortString(),
                 ListCodec.readChoice(in, List.of(State.values())));
     }

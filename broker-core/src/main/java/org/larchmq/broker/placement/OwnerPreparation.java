@@ -11,6 +11,7 @@ import org.larchmq.broker.ownership.Retries;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.subscription.TopologyReconciler;
 import org.larchmq.broker.topology.Destinations;
@@ -22,6 +23,7 @@ import org.larchmq.routing.PlacementRule;
 final class OwnerPreparation {
     private static final String QUEUE = "q";
     private static final String TOPIC = "t";
+    private static final String TOPIC_WITH_RETENTION = "r";
 
     private final ShardState state;
     private final Ownership ownership;
@@ -43,7 +45,7 @@ final class OwnerPreparation {
         reply.accept(ShardReport.CLEAR.withItems(state.destinations().stream()
                 .filter(each -> !each.isPattern()
                         && Partitions.givesSlots(ownership.self(), ownership.routes(), query.subject(), each))
-                .map(each -> (each.isTopic() ? TOPIC : QUEUE) + each.name())
+                .map(each -> kindOf(each) + each.name())
                 .toList()));
     }
 
@@ -67,7 +69,13 @@ final class OwnerPreparation {
 
     private void declare(String item) {
         String name = item.substring(1);
-        if (ownership.routes().route(name).finalOwners().contains(ownership.self()))
-            destinations.declare(item.startsWith(TOPIC), name);
+        if (!ownership.routes().route(name).finalOwners().contains(ownership.self())) return;
+        destinations.declare(!item.startsWith(QUEUE), name);
+        if (item.startsWith(TOPIC_WITH_RETENTION)) destinations.enableDefaultRetention(state.find(true, name));
+    }
+
+    private static String kindOf(Destination destination) {
+        if (!destination.isTopic()) return QUEUE;
+        return destination.hasDefaultRetention() ? TOPIC_WITH_RETENTION : TOPIC;
     }
 }

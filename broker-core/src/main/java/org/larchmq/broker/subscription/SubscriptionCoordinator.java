@@ -167,6 +167,10 @@ public final class SubscriptionCoordinator {
                         "the durable " + name + " is " + (existing.terms().shared() ? "shared" : "not shared")
                                 + "; use it as such, unsubscribe it, or choose another name");
             }
+            if (existing != null && wanted.isGroup()) {
+                changeSelector(existing, wanted);
+                return;
+            }
             ask(wanted.shards(ownership.routes()), ShardQuery.Kind.TOPIC, wanted.topic(), report -> {
                 if (!Objects.equals(existing, current(name))) {
                     again.run();
@@ -187,6 +191,14 @@ public final class SubscriptionCoordinator {
                     afterTransition(again);
                 }
             });
+        }
+
+        private void changeSelector(SubscriptionDefinition existing, SubscriptionDefinition wanted) {
+            if (!existing.topic().equals(wanted.topic()))
+                throw new ProtocolException(ErrorCode.SUBSCRIPTION_IN_USE, name + " belongs to another topic");
+            if (ownership.definition(name) != null)
+                ownership.update().put(wanted.withState(existing.state())).write();
+            afterTransition(() -> ask(shardsOf(wanted), ShardQuery.Kind.APPLIED, "", report -> finish()));
         }
 
         private void checkNoCycle(SubscriptionDefinition wanted) {

@@ -119,7 +119,11 @@ public final class TopologyReconciler {
         SubscriptionDefinition wanted = wantedHere(name);
         Subscription local = name.findIn(state);
         if (wanted != null && local != null && wanted.matches(SubscriptionDefinition.of(local))) return;
-        if (local != null && (wanted != null || isObsolete(local)))
+        boolean changesInPlace = wanted != null
+                && wanted.isGroup()
+                && local != null
+                && local.destination().name().equals(wanted.topic());
+        if (local != null && !changesInPlace && (wanted != null || isObsolete(local)))
             topology.subscriptions().unsubscribe(name.owner(), name.name());
         if (wanted != null) topology.createSubscription(wanted);
     }

@@ -49,7 +49,7 @@ public final class Destinations {
         checkCount();
     }
 
-    void enableDefaultRetention(Destination topic) {
+    public void enableDefaultRetention(Destination topic) {
         if (topic.hasDefaultRetention() || topic.kind().isTemporary()) return;
         journal.require(FeatureLevel.V2, "retention");
         journal.append(new DefaultRetentionEnabled(topic.id()));

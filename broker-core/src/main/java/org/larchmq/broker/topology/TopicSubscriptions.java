@@ -101,8 +101,7 @@ public final class TopicSubscriptions {
         return create(topic, terms, token); // one entry ends the durable one that is there, and makes the other
     }
 
-    private Subscription openGroup(
-            Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
+    Subscription openGroup(Destination topic, SubscriptionTerms terms, Subscription existing, GroupStart start) {
         journal.require(FeatureLevel.V2, "a consumer group");
         if (existing == null) {
             checkCount(state.durableSubscriptions());
@@ -126,7 +125,6 @@ public final class TopicSubscriptions {
                 || topic.lanes().stream().allMatch(lane -> topic.retention().retains(lane.priority(), 0));
     }
 
-    
     /** The durable subscriptions of all topics and patterns. */
     public List<Subscription> durable() {
         return state.destinations().stream()

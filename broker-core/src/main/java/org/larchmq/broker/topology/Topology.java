@@ -71,7 +71,10 @@ public final class Topology {
         Destination topic = definition.isPattern()
                 ? patterns.open(definition.topic())
                 : destinations.openOwnTopic(definition.topic());
-        subscriptions.create(topic, definition.terms(), "");
+        if (definition.isGroup())
+            subscriptions.openGroup(
+                    topic, definition.terms(), definition.name().findIn(state), definition.groupStart());
+        else subscriptions.create(topic, definition.terms(), "");
         if (topic.isPattern()) destinations.patternBecameDurable(topic);
     }
 

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.Draft;
@@ -19,6 +20,7 @@ import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.ShardState;
+import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.routing.PlacementRule.Phase;
@@ -389,5 +391,26 @@ class PlacementScenariosTest {
                 admin -> admin.set("t.>", List.of("b", "c"), By.KEY, false, false), "both give and take", "'audit'");
         assertRefused(admin -> admin.set("q", List.of("b", "c"), null, false, false), "--by key");
         assertRefused(admin -> admin.set("q", List.of("x"), null, false, false), "main, b, c");
+    }
+
+    @Test
+    void consumerGroupChangesItsSelectorInPlaceAndMovesWithItsRetention() {
+        place("t", "b");
+        SimulatedClient publisher = connect("b");
+        ask(then -> publisher.session.prepareTopic(publisher.request(then), "t", BrokerSession.TopicUse.PUBLISH));
+        store("b", TOPIC, "t", new Draft().tag("x"));
+        SimulatedClient client = connect("main");
+        for (String selector : List.of("", "tag = 'x'")) {
+            ask(then -> client.session.defineSubscription(
+                    client.request(then),
+                    new ConsumerRequest.Source(TOPIC, "t", selector),
+                    ConsumerRequest.Terms.ofGroup("audit", ConsumerRequest.GroupStart.EARLIEST)));
+        }
+        place("t", "c");
+        assertThat(state("b").findSubscription(true, "", "audit").unsettled()).isOne();
+        Subscription moved = state("c").findSubscription(true, "", "audit");
+        assertThat(moved.isGroup()).isTrue();
+        assertThat(moved.terms().selector()).isEqualTo("tag = 'x'");
+        assertThat(moved.destination().retention()).isNotNull();
     }
 }
