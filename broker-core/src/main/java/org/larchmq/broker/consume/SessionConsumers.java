@@ -198,6 +198,7 @@ public final class SessionConsumers {
         if (isDurable) room.topology.requireDefined(client, destination, request);
         if (isDurable && named == null) destinations.guard().checkRoom(UserLimit.DESTINATIONS);
         Subscription opened = room.topology.subscriptions().open(client, destination, request);
+        room.topology.subscriptions().resumable().attached(client, request, opened);
         if (isDurable && opened != named) destinations.guard().created(opened);
         if (isDurable && destination.isPattern()) room.topology.destinations().patternBecameDurable(destination);
         return opened;
@@ -373,6 +374,7 @@ public final class SessionConsumers {
         feed.detach(consumer);
         if (feed.subscription().isGone()) return false;
         if (!feed.subscription().endsWithItsConsumers() || feed.hasConsumers()) return true;
+        if (room.topology.subscriptions().resumable().isKept(feed.subscription())) return true;
         room.topology.subscriptions().end(feed.subscription());
         return false;
     }

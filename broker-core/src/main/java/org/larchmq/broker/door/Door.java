@@ -103,4 +103,9 @@ public final class Door implements BrokerDoor {
                         : leader.broker().clientAddress())
                 .filter(address -> !address.isEmpty());
     }
+
+    @Override
+    public boolean isTransferring() {
+        return rooms.topology().subscriptions().resumable().isTransferring() && leaseMillis() > 0;
+    }
 }

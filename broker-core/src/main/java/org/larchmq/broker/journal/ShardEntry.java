@@ -26,7 +26,15 @@ public sealed interface ShardEntry extends Entry {
                     + " The votes and flushes of these voters count from here on, committed or not",
             ClusterChanged::decode);
 
-    List<EntryKind> KINDS = List.of(EPOCH_STARTED, CLEANLY_STOPPED, SNAPSHOT_PART, CLUSTER_CHANGED);
+    EntryKind PRODUCERS_TRANSFERRED = new EntryKind(
+                    113,
+                    "PRODUCERS_TRANSFERRED",
+                    "since 8 (log offset), then producers as in the catalog: the sends accepted in memory since then. Valid for the next epoch, after a clean stop",
+                    ProducersTransferred::decode)
+            .since(FeatureLevel.V2);
+
+    List<EntryKind> KINDS =
+            List.of(PRODUCERS_TRANSFERRED, EPOCH_STARTED, CLEANLY_STOPPED, SNAPSHOT_PART, CLUSTER_CHANGED);
 
     /**
      * A broker took over this log. Open transactions that are not prepared end; without a clean stop before it, reserved
@@ -134,6 +142,33 @@ public sealed interface ShardEntry extends Entry {
             List<Long> removed = new ArrayList<>();
             for (int left = in.getCount(REMOVED_BYTES); left > 0; left--) removed.add(in.getLong());
             return new ClusterChanged(clusterId, featureLevel, voters, removed, in.getShortString());
+        }
+    }
+
+    /** The sequences of the messages that a leader accepted without logging them, for its successor. */
+    record ProducersTransferred(long sinceOffset, ByteBuffer producers) implements ShardEntry {
+        @Override
+        public EntryKind kind() {
+            return PRODUCERS_TRANSFERRED;
+        }
+
+        @Override
+        public void encode(ByteWriter out) {
+            out.putLong(sinceOffset);
+        }
+
+        @Override
+        public ByteBuffer bulk() {
+            return producers;
+        }
+
+        @Override
+        public int bulkBytes() {
+            return producers.limit();
+        }
+
+        public static ProducersTransferred decode(ByteReader in) {
+            return new ProducersTransferred(in.getLong(), ByteBuffer.wrap(in.getBytes(in.remaining())));
         }
     }
 }

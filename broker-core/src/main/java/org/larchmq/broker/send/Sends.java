@@ -25,7 +25,8 @@ public final class Sends {
         this.admission = admission;
         this.writer = writer;
         this.delayed = delayed;
-        this.runBegan = shard.log().endOffset();
+        this.runBegan =
+                Math.min(shard.log().endOffset(), shard.state().duplicates().inheritedSince());
     }
 
     /** @param listener told when something comes in that the log is kept for */
@@ -40,5 +41,10 @@ public final class Sends {
     /** What a new session sends with. */
     public SessionSends of(Client client, SessionDestinations destinations) {
         return new SessionSends(this, client, destinations);
+    }
+
+    /** The log offset from which all sends that were accepted in memory are known, including those of earlier leaders. */
+    public long memoryKnownSince() {
+        return runBegan;
     }
 }

@@ -49,4 +49,9 @@ public interface BrokerDoor {
 
     /** The {@code host:port} at which clients reach the leader of main; empty if it is unreachable. */
     Optional<String> mainAddress(boolean isEncrypted);
+
+    /** Whether the leadership is being transferred as planned, and output that is already collected may still be sent. */
+    default boolean isTransferring() {
+        return false;
+    }
 }

@@ -62,6 +62,7 @@ import org.larchmq.broker.topology.DestinationRemoval;
 import org.larchmq.broker.topology.Destinations;
 import org.larchmq.broker.topology.PatternLifecycle;
 import org.larchmq.broker.topology.RedeliveryPolicy;
+import org.larchmq.broker.topology.ResumableSubscriptions;
 import org.larchmq.broker.topology.TopicSubscriptions;
 import org.larchmq.broker.topology.Topology;
 import org.larchmq.broker.trace.TracePublisher;
@@ -110,6 +111,8 @@ public final class Shard {
     private final Supplier<Administrator> administration;
     private Administrator administrator; // guarded by this
     private final CleanStop cleanStop;
+    private final ResumableSubscriptions resumable;
+    private final Sends sends;
     private final Budgets budgets;
     private final Door door;
     private final Backlogs backlogs;
@@ -203,6 +206,8 @@ public final class Shard {
         IdleHolders idle = new IdleHolders(core, rooms.branches(), sessions);
         rooms.sends().onKeepingLog(idle::watch);
         rooms.transactions().onKeepingLog(idle::watch);
+        this.resumable = rooms.topology().subscriptions().resumable();
+        this.sends = rooms.sends();
         this.cleanStop = new CleanStop(state, store.journal(), log, rooms.branches());
         this.budgets = new Budgets(settings, rooms, sessions, dispatcher);
         LargeBodies bodies = new LargeBodies(log, state.logPins());
@@ -262,6 +267,7 @@ public final class Shard {
 
     /** Goes on with what recovery found. First of all. */
     void begin() {
+        resumable.takeOver(cycle, owed);
         new Redeliveries(dispatcher).recovered();
         retention.applyToAll();
         placement.begin();
@@ -349,6 +355,11 @@ public final class Shard {
 
     // ---- end
 
+    /** Announces that another replica takes over. Call it before the sessions end. */
+    public void beginTransfer() {
+        resumable.beginTransfer();
+    }
+
     /** First step of an orderly stop: no more batches begin. False when the shard has failed already. */
     public boolean quiesce() {
         traces.flush();
@@ -369,6 +380,7 @@ public final class Shard {
             return false;
         }
         boolean nothingOwed = owed.finish();
+        cleanStop.transfer(resumable, sends.memoryKnownSince());
         boolean kept = cleanStop.run(nothingOwed);
         log.write();
         log.force();

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.larchmq.broker.journal.ShardEntry;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
@@ -18,17 +19,24 @@ import org.larchmq.store.catalog.CatalogKey;
  */
 public final class DuplicateDetection implements StatePart {
     private static final CatalogKey RECORD = new CatalogKey("producers", 0);
+    private static final CatalogKey TRANSFERRED = new CatalogKey("producers", 1);
     private static final int HEAD_RECORD = 3;
 
     private final Producers logged;
-    private final Producers inMemory;
+    private final int limit;
+    private Producers inMemory;
+    private ShardEntry.ProducersTransferred
+            transferred; // null unless the current epoch is ending in a planned transfer
+    private long inheritedSince = Long.MAX_VALUE;
     private final Map<Long, Name> names = new HashMap<>();
     private boolean changed;
+    private boolean hasTransferChanged;
 
     /** A transaction by its producer and that producer's number for it. */
     private record Name(long producerId, long number) {}
 
     DuplicateDetection(int producers) {
+        limit = producers;
         logged = new Producers(producers);
         inMemory = Producers.soft(producers);
     }
@@ -138,6 +146,35 @@ public final class DuplicateDetection implements StatePart {
         logged.heard(producerId, physicalOffset).fenced(upTo);
     }
 
+    /** The entry that tells the next leader which sends were accepted in memory since a log offset. */
+    public ShardEntry.ProducersTransferred transfer(long sinceOffset) {
+        ByteWriter out = new ByteWriter(256);
+        inMemory.encode(out);
+        return new ShardEntry.ProducersTransferred(sinceOffset, ByteBuffer.wrap(out.toByteArray()));
+    }
+
+    void apply(ShardEntry.ProducersTransferred entry) {
+        transferred = entry;
+        changed = hasTransferChanged = true;
+    }
+
+    /** Soft: at the start of an epoch, adopts what the previous leader has transferred. */
+    void inherit(boolean afterCleanStop) {
+        inMemory = Producers.soft(limit);
+        inheritedSince = Long.MAX_VALUE;
+        if (afterCleanStop && transferred != null) {
+            inMemory.decode(new ByteReader(transferred.producers()));
+            inheritedSince = transferred.sinceOffset();
+        }
+        hasTransferChanged |= transferred != null;
+        transferred = null;
+    }
+
+    /** The log offset from which the sends that earlier leaders accepted in memory are known; {@link Long#MAX_VALUE} for none. */
+    public long inheritedSince() {
+        return inheritedSince;
+    }
+
     void epochStarted() {
         if (names.isEmpty()) return;
         changed = true;
@@ -153,6 +190,7 @@ public final class DuplicateDetection implements StatePart {
 
     @Override
     public void checkpoint(CheckpointCodec.Changed into) {
+        if (hasTransferChanged) checkpointTransfer(into);
         if (!changed) return;
         changed = false;
         ByteWriter out = new ByteWriter(1024);
@@ -160,8 +198,24 @@ public final class DuplicateDetection implements StatePart {
         into.puts().put(RECORD, out.toByteArray());
     }
 
+    private void checkpointTransfer(CheckpointCodec.Changed into) {
+        hasTransferChanged = false;
+        if (transferred == null) into.deletes().add(TRANSFERRED);
+        else
+            into.puts()
+                    .put(
+                            TRANSFERRED,
+                            new ByteWriter(256)
+                                    .putLong(transferred.sinceOffset())
+                                    .putBytes(transferred.producers().array())
+                                    .toByteArray());
+    }
+
     @Override
     public void restore(Map<CatalogKey, byte[]> records) {
+        if (records.containsKey(TRANSFERRED))
+            transferred =
+                    ShardEntry.ProducersTransferred.decode(new ByteReader(ByteBuffer.wrap(records.get(TRANSFERRED))));
         ByteReader in = new ByteReader(ByteBuffer.wrap(records.get(RECORD)));
         decode(in);
         in.end();

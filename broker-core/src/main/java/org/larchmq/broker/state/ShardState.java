@@ -155,6 +155,7 @@ public final class ShardState implements StateMachine {
         if (entry instanceof ShardEntry.EpochStarted started) startEpoch(started.epoch());
         else if (entry instanceof ShardEntry.SnapshotPart part) readSnapshot(part);
         else if (entry instanceof ShardEntry.CleanlyStopped) epochs.stoppedCleanly();
+        else if (entry instanceof ShardEntry.ProducersTransferred producers) duplicates.apply(producers);
         else if (entry instanceof ShardEntry.ClusterChanged changed) epochs.changed(changed);
         else throw noRule(entry);
     }
@@ -164,6 +165,7 @@ public final class ShardState implements StateMachine {
         boolean afterCleanStop = epochs.start(epoch);
         openTransactions.clear();
         duplicates.epochStarted();
+        duplicates.inherit(afterCleanStop);
         branches.dropMessagesUnless(id -> directory.find(id) != null);
         cursors.epochStarted(afterCleanStop, branches, topology);
         if (!afterCleanStop) schedule.forgetVolatile();

@@ -8,6 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.DueMessages;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
 
 /**
  * Lets a non-durable subscription continue after a failover, so that it still gets the delayed messages that were published while it
@@ -87,6 +89,15 @@ public final class SubscriptionResumption {
             Lane lane = subscription.destination().lane(priority);
             if (lane != null && lane.heldFrom() != Lane.NOT_HELD)
                 subscription.restore(priority, new Cursor(lane.heldFrom()));
+        }
+    }
+
+    /** Starts a new subscription at the position of another one. Delivery must not have seen its cursors yet. */
+    public void copyCursors(Subscription from, Subscription to) {
+        for (Lane lane : from.destination().lanes()) {
+            ByteWriter encoded = new ByteWriter(64);
+            from.logged(lane.priority()).encode(encoded);
+            to.restore(lane.priority(), Cursor.decode(new ByteReader(encoded.toByteBuffer())));
         }
     }
 }

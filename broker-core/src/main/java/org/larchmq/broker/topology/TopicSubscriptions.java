@@ -43,6 +43,7 @@ public final class TopicSubscriptions {
     private final Journal journal;
     private final Dispatcher dispatcher;
     private final LongSupplier logEnd;
+    private final ResumableSubscriptions resumable;
 
     public TopicSubscriptions(
             BrokerSettings settings, ShardState state, Journal journal, Dispatcher dispatcher, LongSupplier logEnd) {
@@ -51,6 +52,11 @@ public final class TopicSubscriptions {
         this.journal = journal;
         this.dispatcher = dispatcher;
         this.logEnd = logEnd;
+        this.resumable = new ResumableSubscriptions(state, journal, dispatcher);
+    }
+
+    public ResumableSubscriptions resumable() {
+        return resumable;
     }
 
     /** After recovery: durable subscriptions say what they want before they have a consumer. */
@@ -76,7 +82,8 @@ public final class TopicSubscriptions {
         String token = asked.resumeToken().orElse("");
         if (!asked.durable() && !shared) {
             var own = new SubscriptionTerms(client.publisher(), "", false, false, noLocal, selector);
-            return create(topic, own, token);
+            Subscription inherited = resumable.reclaim(client, request, topic, own);
+            return inherited != null ? inherited : create(topic, own, token);
         }
         checkRequest(client, topic.kind(), asked);
         var terms = new SubscriptionTerms(
@@ -216,6 +223,7 @@ public final class TopicSubscriptions {
 
     /** The last consumer of one that is not durable has gone. */
     public void end(Subscription subscription) {
+        resumable.ended(subscription);
         state.unsubscribe(subscription);
     }
 

@@ -16,6 +16,7 @@ import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.topology.ResumableSubscriptions;
 import org.larchmq.broker.transaction.BranchPlaces;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.message.MessageLayout;
@@ -41,6 +42,7 @@ public final class CleanStop {
     private final Branches branches;
     private final BranchPlaces places;
     private volatile long stored;
+    private long lostInTransfer;
     /** Whether the log holds only some of the entries that belong together, and so would deliver a message twice or out of order. */
     private boolean torn;
 
@@ -60,7 +62,7 @@ public final class CleanStop {
      * @return whether everything is kept
      */
     public boolean run(boolean nothingOwed) {
-        long lost = 0;
+        long lost = lostInTransfer;
         for (Destination destination : state.destinations()) {
             if (!destination.hasDurableSubscriptions()) continue;
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
@@ -75,6 +77,34 @@ public final class CleanStop {
                     lost);
         }
         return isRecorded(nothingOwed && !torn) && lost == 0;
+    }
+
+    /**
+     * Before {@link #run}, in a planned leadership transfer: logs the non-durable subscriptions of failover clients, and which sends
+     * were accepted in memory, so that the next leader can tell which resent messages are new.
+     *
+     * @param memoryKnownSince the log offset from which this leader knows all such sends
+     */
+    public void transfer(ResumableSubscriptions resumable, long memoryKnownSince) {
+        if (!resumable.isTransferring()) return;
+        try {
+            for (Destination topic : state.destinations()) {
+                List<Subscription> kept =
+                        topic.subscriptions().stream().filter(resumable::isKept).toList();
+                if (kept.isEmpty()) continue;
+                var transfer = new SubscriptionTransfer(journal, topic, this::writeAndMakeRoom, this::append);
+                together(() -> lostInTransfer += transfer.run(kept, resumable));
+                kept.forEach(state::unsubscribe);
+            }
+            journal.appendAccepted(state.duplicates().transfer(memoryKnownSince));
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e; // otherwise run() reports the full disk
+        }
+    }
+
+    private boolean writeAndMakeRoom() {
+        if (log.endOffset() - log.writtenOffset() >= WRITTEN_AT_ONCE_BYTES) log.write();
+        return makeRoom();
     }
 
     /** Without room for the entry that says so, the next start takes the stop for an unclean one. */
@@ -184,12 +214,22 @@ public final class CleanStop {
     }
 
     private void store(Destination destination, Lane lane, long offset, MemoryQueue.Message message) {
+        append(lane, message);
+        for (Subscription subscription : destination.subscriptions()) remember(subscription, lane, offset);
+    }
+
+    private void append(Lane lane, MemoryQueue.Message message) {
         FanOut origin =
                 message.topic() == null ? null : new FanOut(message.topic().name(), List.of());
         journal.appendAccepted(new MessageStored()
-                .set(destination.id(), 0, lane.logged().endOffset(), true, message.publisher(), forTheLog(message))
+                .set(
+                        lane.destination().id(),
+                        0,
+                        lane.logged().endOffset(),
+                        true,
+                        message.publisher(),
+                        forTheLog(message))
                 .withFanOut(origin));
-        for (Subscription subscription : destination.subscriptions()) remember(subscription, lane, offset);
     }
 
     /**

@@ -72,11 +72,12 @@ final class OverflowRows {
         return first;
     }
 
-    private void move(long offset) {
+    /** Adds a volatile consume queue entry for a message that is already in the log, and returns its offset. */
+    static long appendAgain(Journal journal, Lane lane, Row row) {
         long place = lane.logged().endOffset();
         DueMessages again = new DueMessages();
         again.add(new DueMessages.Due(
-                destination.id(),
+                lane.destination().id(),
                 lane.priority(),
                 true,
                 place,
@@ -87,6 +88,11 @@ final class OverflowRows {
                 0,
                 0));
         journal.append(new DelayDue(again));
+        return place;
+    }
+
+    private void move(long offset) {
+        long place = appendAgain(journal, lane, row);
         for (Subscription subscription : destination.subscriptions()) {
             if (subscription.isDurable()) moveFor(subscription, offset, place);
         }

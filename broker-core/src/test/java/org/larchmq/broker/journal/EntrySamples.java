@@ -105,6 +105,7 @@ public final class EntrySamples {
                 new CrossShardEntry.CrossShardConfirmed(new Participant("b", Part.RECEIVES), List.of(new UUID(1, 2))),
                 new RetentionEntry.RetentionStarted(7, 9, 1L << 41),
                 new RetentionEntry.RetentionStopped(7),
+                new ShardEntry.ProducersTransferred(9, ByteBuffer.allocate(12)),
                 new RetentionEntry.RetentionTrimmed(
                         7, 1L << 41, true, LongStream.range(0, 10).boxed().toList()),
                 new RetentionEntry.SubscriptionRewound(

@@ -59,6 +59,7 @@ final class Departure {
                     + " if the others elect a leader without this broker. Remedy: restart this broker before"
                     + " the others");
         }
+        if (next != null) life.shard().shard().beginTransfer();
         String missing = "this broker is shutting down, and no in-sync replica can take over";
         front.follow(new Standing(standing.clusterId(), standing.epoch() + 1, to, standing.members(), missing));
         life.shard().shard().quiesce();

@@ -350,6 +350,16 @@ final class ConnectionLink implements SessionOutput {
         out.endFrame(mark);
     }
 
+    /** Sends everything collected, and the rest of a large message as far as memory allows. */
+    void flushAll() {
+        deliveries.close();
+        while (large != null && memory.permits(out.size() + unwrittenBytes.get())) {
+            if (!large.writePart(out)) endLarge();
+        }
+        isAwaited = true;
+        flush();
+    }
+
     /** Nothing more goes to the client. */
     void abandon() {
         if (large != null) endLarge();

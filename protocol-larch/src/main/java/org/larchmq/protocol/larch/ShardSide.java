@@ -84,6 +84,7 @@ final class ShardSide {
      */
     void abandon(Serving now, int leaseMillis) {
         if (link == null) return; // it has not been let in
+        if (!broken && door.isTransferring()) link.flushAll(); // untracked deliveries are already settled
         stop();
         long leftMillis = leaseLeftMillis(leaseMillis);
         if (leftMillis > 0) endpoint.leaseHolders().add(connection, leftMillis);
