@@ -28,6 +28,8 @@ public record ShardQuery(Kind kind, String subject, List<PlacementRule> proposed
         DESTINATIONS,
         /** What would become unreadable under the proposed rules, or if the shard named as subject were removed? */
         LEFTOVERS,
+        /** Does a queue exist? */
+        QUEUE,
         /** Does a topic exist? */
         TOPIC,
         /** Is a durable subscription in use? */

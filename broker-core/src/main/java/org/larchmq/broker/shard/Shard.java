@@ -60,6 +60,7 @@ import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
 import org.larchmq.broker.topology.DestinationRemoval;
 import org.larchmq.broker.topology.Destinations;
+import org.larchmq.broker.topology.MissingPartitions;
 import org.larchmq.broker.topology.PatternLifecycle;
 import org.larchmq.broker.topology.RedeliveryPolicy;
 import org.larchmq.broker.topology.ResumableSubscriptions;
@@ -229,7 +230,16 @@ public final class Shard {
                 new TopicSubscriptions(settings, state, core.journal(), dispatcher, log::endOffset);
         subscriptions.recovered();
         DestinationRemoval removal = new DestinationRemoval(destinationPolicy, state, core.journal(), dispatcher);
-        return new Topology(settings, state, destinations, removal, subscriptions, patterns, dispatcher, ownership);
+        return new Topology(
+                settings,
+                state,
+                destinations,
+                removal,
+                subscriptions,
+                patterns,
+                dispatcher,
+                ownership,
+                new MissingPartitions(state, ownership, destinations, queries, cycle));
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {

@@ -76,7 +76,7 @@ public final class SubscriptionCoordinator {
         ownership.definitions().forEach(definition -> resume(definition.name()));
     }
 
-    /** Completes when the subscription exists on all of its shards. One that is only on main is left to its first consumer. */
+    /** Completes when the subscription exists on all of its shards. With a single shard, its first consumer creates it. */
     CompletableFuture<Long> define(SubscriptionDefinition wanted, Authorizer authorizer) {
         Request request = new Request(wanted.name());
         request.run(() -> request.define(wanted, authorizer));
@@ -184,7 +184,7 @@ public final class SubscriptionCoordinator {
                         authorizer.deleted(existing);
                         again.run();
                     });
-                } else if (wanted.isOnlyOnMain(ownership.routes())) {
+                } else if (!ownership.isSharded()) {
                     finish();
                 } else {
                     ownership.update().put(wanted).write();

@@ -49,10 +49,7 @@ public final class TopologyReconciler {
         this.ownership = topology.ownership();
         ownership.onRoutesChanged(this::reconcileAll);
         ownership.onDefinitionChanged(this::reconcile);
-        queries.serve(
-                ShardQuery.Kind.TOPIC,
-                (query, reply) -> reply.accept(ShardReport.CLEAR.withItems(
-                        state.find(true, query.subject()) == null ? List.of() : List.of(query.subject()))));
+
         queries.serve(
                 ShardQuery.Kind.SUBSCRIPTION_USE,
                 (query, reply) -> reply.accept(useOf(SubscriptionName.ofKey(query.subject()))));

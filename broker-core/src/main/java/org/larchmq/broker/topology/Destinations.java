@@ -38,6 +38,10 @@ public final class Destinations {
         return create(kind, name);
     }
 
+    boolean createsOnFirstUse() {
+        return settings.destinations().createOnFirstUse();
+    }
+
     public void checkCreatable(DestinationKind kind, String name) {
         if (kind.isTemporary() || TemporaryDestinations.isReserved(name)) throw noTemporary(name);
         if (!settings.destinations().createOnFirstUse()) {

@@ -134,6 +134,8 @@ public final class SessionDestinations {
         }
         if (kind.isTemporary()) throw Destinations.noTemporary(name);
         guard.require(use, kind, name);
+        boolean mayCreate = topology.destinations().createsOnFirstUse() && guard.allows(Permission.CREATE, kind, name);
+        if (!mayCreate && routes.follows()) topology.missingPartitions().lookUp(kind, name);
         checkMayCreate(kind, name);
         Destination created = topology.destinations().open(kind, name);
         guard.created(created);

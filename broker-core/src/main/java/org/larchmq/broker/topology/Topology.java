@@ -24,6 +24,7 @@ public final class Topology {
     private final Dispatcher dispatcher;
     private final ShardState state;
     private final Ownership ownership;
+    private final MissingPartitions missingPartitions;
 
     public Topology(
             BrokerSettings settings,
@@ -33,7 +34,9 @@ public final class Topology {
             TopicSubscriptions subscriptions,
             PatternLifecycle patterns,
             Dispatcher dispatcher,
-            Ownership ownership) {
+            Ownership ownership,
+            MissingPartitions missingPartitions) {
+        this.missingPartitions = missingPartitions;
         this.ownership = ownership;
         this.destinations = destinations;
         this.temporaries =
@@ -95,6 +98,10 @@ public final class Topology {
 
     public Holders holders() {
         return removal.holders();
+    }
+
+    MissingPartitions missingPartitions() {
+        return missingPartitions;
     }
 
     PatternLifecycle patterns() {

@@ -41,14 +41,23 @@ public final class GroupHistory {
         private final Map<String, Integer> processed = new TreeMap<>();
         private final Map<Item, List<Long>> messageIds = new HashMap<>();
         private final Set<Item> acknowledged = new HashSet<>();
+        private final Map<String, Integer> skipped = new HashMap<>();
 
         Reader(String name, List<String> destinations) {
             this.name = name;
             this.destinations = destinations;
         }
 
+        /** Expects only the messages that are numbered from now on. */
+        Reader fromNow() {
+            destinations.forEach(destination -> skipped.putAll(sent(destination)));
+            processed.putAll(skipped);
+            return this;
+        }
+
         public void process(Delivery delivery) {
             Item item = Item.of(delivery);
+            if (item.number <= skipped.getOrDefault(item.group, 0)) return;
             List<Long> id = List.of(delivery.producerId(), delivery.messageSequence());
             List<Long> earlier = messageIds.putIfAbsent(item, id);
             if (earlier == null) {

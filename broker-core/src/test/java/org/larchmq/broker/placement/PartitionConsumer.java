@@ -30,7 +30,8 @@ public final class PartitionConsumer extends RoutedClient {
                 if (delivery.consumerId() == id) inbox.add(delivery);
             };
             int request = link.client.request(reply -> {
-                if (!succeeded(reply.code(), ErrorCode.STALE_ROUTE)) partitions.remove(shard, this);
+                if (!succeeded(reply.code(), ErrorCode.STALE_ROUTE, ErrorCode.SUBSCRIPTION_UNKNOWN))
+                    partitions.remove(shard, this);
             });
             link.post(() -> link.client.session.consume(
                     request,

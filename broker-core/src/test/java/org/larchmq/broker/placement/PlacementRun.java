@@ -66,6 +66,7 @@ public final class PlacementRun {
         clients.add(new PipelinedProducer(shards, history, 1, QUEUE, "s.q").withUngrouped(consumers == 1));
         clients.add(new PipelinedProducer(shards, history, 2, TOPIC, "s.t.a").withUngrouped(consumers == 1));
         clients.add(new PipelinedProducer(shards, history, 3, TOPIC, "s.t.b"));
+        clients.add(new LateSubscriber(this, "s.t.a"));
         for (int id = 4; id < 8; id += 2) {
             clients.add(new TwoPhaseProducer(shards, history, id, QUEUE, "s.q"));
             clients.add(new TwoPhaseProducer(shards, history, id + 1, TOPIC, "s.t.a"));
@@ -112,7 +113,7 @@ public final class PlacementRun {
     }
 
     private void step() {
-        clients.forEach(RoutedClient::step);
+        List.copyOf(clients).forEach(RoutedClient::step);
         shards.advance(STEP_MILLIS);
         if (shards.broker(Routes.MAIN) == null) return;
         for (PlacementRule rule : shards.routes().rules())

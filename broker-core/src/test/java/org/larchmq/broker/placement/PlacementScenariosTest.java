@@ -31,7 +31,7 @@ import org.larchmq.routing.Slots;
 class PlacementScenariosTest {
     private static final int SHARED_DURABLE = SimulatedClient.SHARED | SimulatedClient.DURABLE;
 
-    private final SimulatedShards shards = new SimulatedShards(1, SimulatedBroker.SETTINGS, "main", "b", "c");
+    private SimulatedShards shards = new SimulatedShards(1, SimulatedBroker.SETTINGS, "main", "b", "c");
     private long sequence;
 
     private SimulatedClient connect(String shard) {
@@ -412,5 +412,22 @@ class PlacementScenariosTest {
         assertThat(moved.isGroup()).isTrue();
         assertThat(moved.terms().selector()).isEqualTo("tag = 'x'");
         assertThat(moved.destination().retention()).isNotNull();
+    }
+
+    @Test
+    void partitionOfAnExistingDestinationNeedsNoCreation() {
+        shards = new SimulatedShards(1, SimulatedBroker.SETTINGS.withCreateDestinationsOnFirstUse(false), "main", "b");
+        place("q.>", "main", "b");
+        shards.await(shards.broker("b")
+                .shard
+                .administrator()
+                .submit(admin -> admin.changes().create(false, "q.known")));
+        Function<String, ErrorCode> attach = name -> ask(then -> connect("main").consume(1, QUEUE, name, "", 1, then))
+                .code();
+        assertThat(Stream.of("q.known", "q.unknown").map(attach)).containsOnly(ErrorCode.STALE_ROUTE);
+        shards.advance(100);
+        assertThat(Stream.of("q.known", "q.unknown").map(attach))
+                .containsExactly(ErrorCode.OK, ErrorCode.INVALID_DESTINATION);
+        assertThat(define("q.unknown", "").code()).isEqualTo(ErrorCode.INVALID_DESTINATION);
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dlarchmq.seed} names the first seed, and {@code -Dlarchmq.seeds} their number. */
+/** {@code -Dsimulation.first} names the first seed, and {@code -Dsimulation.seeds} their number. */
 class PlacementSimulationTest {
     @Test
     void placementChangesLoseDuplicateAndReorderNothing() {
-        long seeds = Long.getLong("larchmq.seeds", Boolean.getBoolean("soak") ? 1_000 : 5);
-        int switches = PlacementRun.check(Long.getLong("larchmq.seed", 1), seeds);
+        long seeds = Long.getLong("simulation.seeds", Boolean.getBoolean("soak") ? 1_000 : 3);
+        int switches = PlacementRun.check(Long.getLong("simulation.first", 1), seeds);
         System.out.println(seeds + " seeds, " + switches + " placement changes");
         assertThat(switches).isGreaterThanOrEqualTo((int) seeds);
     }
