@@ -1,6 +1,8 @@
 package org.larchmq.bench.rig;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +15,11 @@ final class ClusterNetwork {
     static final int CLIENTS = -1;
 
     private static final String DEVICE = "lan", NOBODY = "02:00:00:00:de:ad";
+
+    /** Columns of /proc/net/dev. */
+    private static final int RECEIVED_BYTES = 1, RECEIVED_PACKETS = 2;
+
+    private static final int ETHERNET_HEADER_BYTES = 14;
 
     private final List<Process> holders = new ArrayList<>();
 
@@ -70,9 +77,42 @@ final class ClusterNetwork {
             ip(end, "neighbour flush dev " + DEVICE + " nud permanent");
     }
 
+    /** Caps each broker's bandwidth in both directions. The queue is long enough to drop nothing. */
+    void cap(int megabitsPerSecond) throws InterruptedException {
+        shape("replace", " tbf rate " + megabitsPerSecond + "mbit burst 32kb limit 8mb");
+    }
+
+    void removeCap() throws InterruptedException {
+        shape("delete", "");
+    }
+
+    private void shape(String action, String discipline) throws InterruptedException {
+        for (int end = 0; end < holders.size(); end++) {
+            run(CLIENTS, "tc", "qdisc " + action + " dev port" + end + " root" + discipline);
+            run(end, "tc", "qdisc " + action + " dev " + DEVICE + " root" + discipline);
+        }
+    }
+
+    /** Bytes that the bridge has received from brokers, less those for clients, which it counts without Ethernet headers. */
+    static long bytesBetweenBrokers() throws IOException {
+        long bytes = 0;
+        for (String line : Files.readAllLines(Path.of("/proc/net/dev"))) {
+            String[] fields = line.strip().split("[:\\s]+");
+            if (fields[0].startsWith("port"))
+                bytes += Long.parseLong(fields[RECEIVED_BYTES])
+                        - ETHERNET_HEADER_BYTES * Long.parseLong(fields[RECEIVED_PACKETS]);
+            else if (fields[0].equals(DEVICE)) bytes -= Long.parseLong(fields[RECEIVED_BYTES]);
+        }
+        return bytes;
+    }
+
     private void ip(int end, String arguments) throws InterruptedException {
+        run(end, "ip", arguments);
+    }
+
+    private void run(int end, String tool, String arguments) throws InterruptedException {
         List<String> command = new ArrayList<>(enter(end));
-        command.add(ipPath());
+        command.add(Shell.find(tool).orElseThrow().toString());
         command.addAll(List.of(arguments.split(" ")));
         Shell.mustRun(command.toArray(String[]::new));
     }

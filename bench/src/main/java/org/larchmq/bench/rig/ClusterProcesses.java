@@ -83,11 +83,18 @@ final class ClusterProcesses {
      */
     ClusterProcesses(Rig rig, int brokers, ClusterNetwork network, boolean hasClocks, String... settings)
             throws IOException {
+        this(rig, 0, brokers, network, hasClocks, settings);
+    }
+
+    /** @param first the number of the first broker, for a shard that runs beside others */
+    ClusterProcesses(Rig rig, int first, int brokers, ClusterNetwork network, boolean hasClocks, String... settings)
+            throws IOException {
         this.rig = rig;
+        int firstPort = rig.port + 3 * first;
         for (int i = 0; i < brokers; i++) {
-            Path directory = rig.work.resolve("broker-" + i);
-            String host = network == null ? "127.0.0.1" : ClusterNetwork.host(i);
-            int clusterPort = rig.port + brokers + i;
+            Path directory = rig.work.resolve("broker-" + (first + i));
+            String host = network == null ? "127.0.0.1" : ClusterNetwork.host(first + i);
+            int clusterPort = firstPort + brokers + i;
             List<String> options = new ArrayList<>(List.of(
                     "cluster.name=rig",
                     "cluster.replicas=" + brokers,
@@ -104,18 +111,18 @@ final class ClusterProcesses {
             var spec = new BrokerProcess.Spec(
                     alone.home(),
                     alone.data(),
-                    rig.port + i,
+                    firstPort + i,
                     directory.resolve("broker.log"),
                     alone.environment(),
                     alone.options(),
-                    network == null ? List.of() : network.enter(i));
-            nodes.add(new Node(i, spec, host, clusterPort));
+                    network == null ? List.of() : network.enter(first + i));
+            nodes.add(new Node(first + i, spec, host, clusterPort));
         }
     }
 
     /** The first port after those of the cluster. */
     int freePort() {
-        return rig.port + 3 * nodes.size();
+        return nodes.get(0).port() + 3 * nodes.size();
     }
 
     List<Node> without(List<Node> some) {

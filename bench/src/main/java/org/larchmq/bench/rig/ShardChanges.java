@@ -1,0 +1,85 @@
+package org.larchmq.bench.rig;
+
+import static org.larchmq.bench.rig.ShardProcesses.MAIN;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@NullMarked
+@Command(
+        name = "shards",
+        description =
+                "Grows a cluster from one shard, then drains and removes the last one, under keyed, transacted load and leader"
+                        + " kills. Nothing may be lost, duplicated, reordered within a group or half committed.")
+final class ShardChanges extends Rig {
+    private static final String RULE = "placement/show?pattern=" + KeyedPipeline.QUEUE;
+
+    @Option(names = "--shards", defaultValue = "3", description = "shards after growing; 2 to 8")
+    private int shards;
+
+    @Option(names = "--replicas", defaultValue = "1", description = "brokers per shard")
+    private int replicas;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "1",
+            description = "how often each shard's leader is killed between the changes")
+    private int rounds;
+
+    @Option(names = "--rate", defaultValue = "25", description = "messages/s of each of three producers")
+    private int rate;
+
+    @Override
+    void run() throws Exception {
+        if (shards < 2 || shards > 8 || rate < 1) throw new RigException("give 2 to 8 --shards and a positive --rate");
+        var cluster = new ShardProcesses(this, null, ClusterProcesses.SMALL_SEGMENTS);
+        cluster.add(replicas);
+        var load = new KeyedPipeline(cluster.client(MAIN));
+        load.start(rate);
+        load.awaitTraffic();
+        say("1 shard: %s", load);
+
+        while (cluster.names().size() < shards) cluster.add(replicas);
+        List<String> names = cluster.names();
+        cluster.admin(MAIN)
+                .post(
+                        "placement/set",
+                        Map.of("pattern", KeyedPipeline.PATTERN, "shards", String.join(",", names), "by", "key"));
+        crashDuringChange(cluster, load);
+        for (String shard : names) {
+            String partition =
+                    cluster.admin(MAIN).get("destination/show?destination=" + KeyedPipeline.QUEUE + "&shard=" + shard);
+            if (AdminApi.number(partition, "in") == 0) failed("shard %s has received no messages", shard);
+        }
+        for (int kill = 0; kill < rounds * shards; kill++) {
+            cluster.crashLeader(names.get(kill % shards));
+            load.awaitTraffic();
+        }
+        say("%d shards: %s", shards, load);
+
+        String last = names.get(shards - 1);
+        cluster.admin(MAIN).post("shard/drain", Map.of("name", last));
+        crashDuringChange(cluster, load);
+        cluster.command("shard", "remove", last, "--yes");
+        cluster.kill(last);
+        load.awaitTraffic();
+        cluster.crashLeader(names.get(random.nextInt(shards - 1)));
+        load.awaitTraffic();
+        load.finish(quiet);
+        say("without shard %s: %s", last, load);
+
+        cluster.await(MAIN, "transactions/list", "\"items\":[]");
+        for (String shard : names.subList(0, shards - 1)) cluster.get(shard).compareAndStop();
+    }
+
+    private void crashDuringChange(ShardProcesses cluster, KeyedPipeline load) throws InterruptedException {
+        Thread.sleep(random.nextInt(300));
+        cluster.crashLeader(cluster.names().get(random.nextInt(shards)));
+        load.awaitTraffic();
+        cluster.await(MAIN, RULE, "\"phase\":\"stable\"");
+        load.awaitTraffic();
+    }
+}
