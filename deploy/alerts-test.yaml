@@ -11,6 +11,8 @@ tests:
       - {series: 'larchmq_requests_refused_total{reason="disk-full"}', values: 0x10 0+5x30}
       - {series: larchmq_replicas_missing, values: 0x10 1x30}
       - {series: larchmq_serving, values: 1x40}
+      - {series: larchmq_shards_unreachable, values: 0x10 1x30}
+      - {series: larchmq_partitions_held, values: 0x10 1x30}
       - {series: larchmq_scrub_damaged_places, values: 0x10 1x30}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 10m, exp_samples: []}
@@ -23,6 +25,8 @@ tests:
           - {labels: '{alertname="LarchMQDiskFillsUp"}', value: 1}
           - {labels: '{alertname="LarchMQRequestsRefused"}', value: 1}
           - {labels: '{alertname="LarchMQReplicaMissing"}', value: 1}
+          - {labels: '{alertname="LarchMQShardUnreachable"}', value: 1}
+          - {labels: '{alertname="LarchMQPartitionHeld"}', value: 1}
           - {labels: '{alertname="LarchMQStoreDamaged"}', value: 1}
   # A cluster has two brokers of three: one alert fires, for the leader.
   - interval: 1m

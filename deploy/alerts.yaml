@@ -32,6 +32,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "A replica is away or behind, or the cluster has too few brokers. See 'larchmq cluster status'."}
+      - alert: LarchMQShardUnreachable
+        expr: larchmq_shards_unreachable > 0 and larchmq_serving == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "Shard {{ $labels.shard }} cannot reach the leader of another shard. See 'larchmq shard list'."}
+      - alert: LarchMQPartitionHeld
+        expr: larchmq_partitions_held > 0
+        for: 20m
+        labels: {severity: critical}
+        annotations: {summary: "A placement change holds back deliveries. 'larchmq placement show' names the cause."}
       - alert: LarchMQStoreDamaged
         expr: larchmq_scrub_damaged_places > 0
         labels: {severity: critical}

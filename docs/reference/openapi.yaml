@@ -192,7 +192,14 @@ paths:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
       x-effect: reads
-      parameters: []
+      parameters:
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/status:
     get:
       operationId: status
@@ -208,7 +215,14 @@ paths:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
       x-effect: reads
-      parameters: []
+      parameters:
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/check:
     get:
       operationId: check
@@ -256,6 +270,9 @@ paths:
           - lag
           - oldest
           - connections
+          - shards
+          - placement
+          - transactions
   /api/v1/history:
     get:
       operationId: history
@@ -281,6 +298,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -293,6 +314,13 @@ paths:
           description: The name of a queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/settings:
     get:
       operationId: settings
@@ -409,6 +437,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -462,6 +494,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/destination/show:
     get:
       operationId: destination.show
@@ -485,6 +524,13 @@ paths:
           description: The name of a queue, or topic://NAME.
           type: string
           maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/destination/create:
     post:
       operationId: destination.create
@@ -513,6 +559,10 @@ paths:
                   description: The name of a queue, or topic://NAME.
                   type: string
                   maxLength: 8192
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/destination/delete:
     post:
       operationId: destination.delete
@@ -544,6 +594,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/destination/pause:
     post:
       operationId: destination.pause
@@ -750,6 +804,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -778,6 +836,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/seek:
     post:
       operationId: seek
@@ -825,6 +890,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/browse:
     get:
       operationId: message.browse
@@ -850,6 +919,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role operator, or browse on the queue.
@@ -967,6 +1040,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/show:
     get:
       operationId: message.show
@@ -1024,6 +1104,13 @@ paths:
           description: With a place, the JMSMessageID that must be there. Another message is refused.
           type: string
           maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/body:
     get:
       operationId: message.body
@@ -1090,6 +1177,13 @@ paths:
           minimum: 0
           maximum: 2147483647
           default: 0
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/send:
     post:
       operationId: message.send
@@ -1133,6 +1227,10 @@ paths:
                   minimum: 0
                   maximum: 9
                   default: 4
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/dead:
     get:
       operationId: message.dead
@@ -1159,6 +1257,13 @@ paths:
           - cause
           - exception
           default: cause
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/find:
     get:
       operationId: message.find
@@ -1184,6 +1289,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs a login.
@@ -1219,6 +1328,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/trace:
     get:
       operationId: message.trace
@@ -1265,6 +1381,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/destination/purge:
     post:
       operationId: destination.purge
@@ -1313,6 +1436,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/delete:
     post:
       operationId: message.delete
@@ -1401,6 +1528,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/move:
     post:
       operationId: message.move
@@ -1491,6 +1622,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/copy:
     post:
       operationId: message.copy
@@ -1584,6 +1719,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/redrive:
     post:
       operationId: message.redrive
@@ -1661,6 +1800,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/job/list:
     get:
       operationId: job.list
@@ -1686,11 +1829,22 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
       x-effect: reads
-      parameters: []
+      parameters:
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/job/show:
     get:
       operationId: job.show
@@ -1724,6 +1878,13 @@ paths:
           minimum: 0
           maximum: 10
           default: 0
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/job/cancel:
     post:
       operationId: job.cancel
@@ -1753,6 +1914,10 @@ paths:
                   type: integer
                   minimum: 1
                   maximum: 999999999999
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/subscription/list:
     get:
       operationId: subscription.list
@@ -1778,6 +1943,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -1806,6 +1975,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/subscription/delete:
     post:
       operationId: subscription.delete
@@ -1866,6 +2042,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -1902,6 +2082,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/connection/list:
     get:
       operationId: connection.list
@@ -1927,6 +2114,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -1955,6 +2146,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/connection/show:
     get:
       operationId: connection.show
@@ -1979,6 +2177,13 @@ paths:
           type: integer
           minimum: 1
           maximum: 999999999999
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/connection/close:
     post:
       operationId: connection.close
@@ -2011,6 +2216,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/schedule/list:
     get:
       operationId: schedule.list
@@ -2036,6 +2245,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -2078,6 +2291,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/schedule/cancel:
     post:
       operationId: schedule.cancel
@@ -2126,6 +2346,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/schedule/move:
     post:
       operationId: schedule.move
@@ -2159,6 +2383,10 @@ paths:
                   description: The new delivery time, such as 2030-01-31T08:00:00Z, or a delay such as 10min.
                   type: string
                   format: date-time
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/transactions/list:
     get:
       operationId: transactions.list
@@ -2184,6 +2412,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role viewer.
@@ -2205,6 +2437,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/transactions/commit:
     post:
       operationId: transactions.commit
@@ -2236,6 +2475,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/transactions/rollback:
     post:
       operationId: transactions.rollback
@@ -2267,6 +2510,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/transactions/forget:
     post:
       operationId: transactions.forget
@@ -2298,6 +2545,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/keys/list:
     get:
       operationId: keys.list
@@ -2323,6 +2574,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role operator.
@@ -2358,6 +2613,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/keys/retry:
     post:
       operationId: keys.retry
@@ -2395,6 +2657,10 @@ paths:
                   description: The client id of the subscription; empty for none.
                   type: string
                   maxLength: 8192
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/keys/deadletter:
     post:
       operationId: keys.deadletter
@@ -2432,6 +2698,10 @@ paths:
                   description: The client id of the subscription; empty for none.
                   type: string
                   maxLength: 8192
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/message/read:
     get:
       operationId: message.read
@@ -2457,6 +2727,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role operator, or browse on the queue.
@@ -2532,6 +2806,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/schedule/show:
     get:
       operationId: schedule.show
@@ -2562,6 +2843,13 @@ paths:
           description: The JMSMessageID.
           type: string
           maxLength: 8192
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/schedule/part:
     get:
       operationId: schedule.part
@@ -2601,6 +2889,13 @@ paths:
           minimum: 0
           maximum: 2147483647
           default: 0
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/message/import:
     post:
       operationId: message.import
@@ -2645,6 +2940,10 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/cluster/status:
     get:
       operationId: cluster.status
@@ -2775,6 +3074,360 @@ paths:
               additionalProperties: false
               required: []
               properties: {}
+  /api/v1/shard/list:
+    get:
+      operationId: shard.list
+      summary: List the shards with their leaders, replicas and backlogs.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Shard'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/shard/drain:
+    post:
+      operationId: shard.drain
+      summary: Move a shard's share of every rule to other shards; its backlog is consumed in place.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - name
+              properties:
+                name:
+                  description: The name of the shard.
+                  type: string
+                  maxLength: 32
+                force:
+                  description: Proceed although clients of an earlier release would be cut off.
+                  type: boolean
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/shard/remove:
+    post:
+      operationId: shard.remove
+      summary: Remove a drained, empty shard from the cluster; its brokers stop.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - name
+              properties:
+                name:
+                  description: The name of the shard.
+                  type: string
+                  maxLength: 32
+                force:
+                  description: Abandon the data of an unreachable shard whose drain has been started.
+                  type: boolean
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/shard/replace:
+    post:
+      operationId: shard.replace
+      summary: Accept a restored or recovered shard in place of the lost one.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - name
+              properties:
+                name:
+                  description: The name of the shard.
+                  type: string
+                  maxLength: 32
+                force:
+                  description: Replace main although some shards cannot be asked for newer metadata.
+                  type: boolean
+  /api/v1/placement/list:
+    get:
+      operationId: placement.list
+      summary: List the placement rules. Destinations without one are on main.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required:
+                - items
+                - next
+                properties:
+                  items:
+                    type: array
+                    items:
+                      $ref: '#/components/schemas/Rule'
+                  next:
+                    type: string
+                  total:
+                    type: integer
+                    format: int64
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters: []
+  /api/v1/placement/show:
+    get:
+      operationId: placement.show
+      summary: Show the rule that applies, and what its change is waiting for.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RuleDetails'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role viewer.
+      x-effect: reads
+      parameters:
+      - name: pattern
+        in: query
+        required: true
+        schema:
+          description: The pattern of a rule, or the name of a destination.
+          type: string
+          maxLength: 8192
+  /api/v1/placement/set:
+    post:
+      operationId: placement.set
+      summary: Place destinations on shards, online. Message groups keep their order.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - pattern
+              - shards
+              properties:
+                pattern:
+                  description: A name, or a prefix such as orders.>; it covers queues and topics.
+                  type: string
+                  maxLength: 1024
+                shards:
+                  description: The shards, separated by commas.
+                  type: string
+                  maxLength: 8192
+                by:
+                  description: 'With several shards: spread whole destinations by name, or partition each by JMSXGroupID.'
+                  type: string
+                  enum:
+                  - name
+                  - key
+                force:
+                  description: Proceed although clients of an earlier release would be cut off.
+                  type: boolean
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/placement/unset:
+    post:
+      operationId: placement.unset
+      summary: Remove a rule, so that the enclosing one applies.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - pattern
+              properties:
+                pattern:
+                  description: A name, or a prefix such as orders.>; it covers queues and topics.
+                  type: string
+                  maxLength: 1024
+                force:
+                  description: Proceed although clients of an earlier release would be cut off.
+                  type: boolean
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/placement/cancel:
+    post:
+      operationId: placement.cancel
+      summary: Cancel a change whose new owners take no messages yet.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - pattern
+              properties:
+                pattern:
+                  description: A name, or a prefix such as orders.>; it covers queues and topics.
+                  type: string
+                  maxLength: 1024
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/placement/release:
+    post:
+      operationId: placement.release
+      summary: Deliver from held partitions now, giving up the order of moved message groups.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: destroys
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - pattern
+              properties:
+                pattern:
+                  description: A name, or a prefix such as orders.>; it covers queues and topics.
+                  type: string
+                  maxLength: 1024
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
+  /api/v1/placement/prune:
+    post:
+      operationId: placement.prune
+      summary: Stop reading a rule's former owners, if they hold nothing of it.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShardChange'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - pattern
+              properties:
+                pattern:
+                  description: A name, or a prefix such as orders.>; it covers queues and topics.
+                  type: string
+                  maxLength: 1024
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
   /api/v1/whoami:
     get:
       operationId: whoami
@@ -3237,6 +3890,10 @@ paths:
                   total:
                     type: integer
                     format: int64
+                  missingShards:
+                    type: array
+                    items:
+                      type: string
         default:
           $ref: '#/components/responses/Problem'
       description: Needs the role admin.
@@ -3271,6 +3928,13 @@ paths:
           minimum: 1
           maximum: 500
           default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
   /api/v1/accesskey/list:
     get:
       operationId: accesskey.list
@@ -3436,6 +4100,12 @@ components:
           type: string
         detail:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Backlog:
       type: object
       additionalProperties: false
@@ -3487,6 +4157,12 @@ components:
         base64:
           type: string
           contentEncoding: base64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Budget:
       type: object
       additionalProperties: false
@@ -3531,6 +4207,9 @@ components:
           - lag
           - oldest
           - connections
+          - shards
+          - placement
+          - transactions
         status:
           type: string
           enum:
@@ -3633,6 +4312,12 @@ components:
           type: integer
         protocol:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     ConnectionDetails:
       type: object
       additionalProperties: false
@@ -3646,6 +4331,12 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Consumer'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Consumer:
       type: object
       additionalProperties: false
@@ -3673,6 +4364,12 @@ components:
           type: integer
         selector:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Counts:
       type: object
       additionalProperties: false
@@ -3755,6 +4452,16 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/DeadGroup'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
+          type: array
+          items:
+            type: string
     DelayedPart:
       type: object
       additionalProperties: false
@@ -3764,6 +4471,12 @@ components:
         base64:
           type: string
           contentEncoding: base64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     DeliveryStatus:
       type: object
       additionalProperties: false
@@ -3842,6 +4555,12 @@ components:
           type: number
         outPerSecond:
           type: number
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     DestinationDetails:
       type: object
       additionalProperties: false
@@ -3855,6 +4574,20 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Setting'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
+          type: array
+          items:
+            type: string
+        partitions:
+          type: array
+          items:
+            $ref: '#/components/schemas/Destination'
     EncodedMessage:
       type: object
       additionalProperties: false
@@ -3867,6 +4600,12 @@ components:
         base64:
           type: string
           contentEncoding: base64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Event:
       type: object
       additionalProperties: false
@@ -3897,6 +4636,12 @@ components:
           type: string
         traceparent:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Found:
       type: object
       additionalProperties: false
@@ -3935,6 +4680,12 @@ components:
           type: integer
         message:
           $ref: '#/components/schemas/Message'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Grant:
       type: object
       additionalProperties: false
@@ -4073,6 +4824,12 @@ components:
           format: date-time
         problem:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Key:
       type: object
       additionalProperties: false
@@ -4099,6 +4856,12 @@ components:
           type: string
         waitingLimitReached:
           type: boolean
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Member:
       type: object
       additionalProperties: false
@@ -4168,6 +4931,12 @@ components:
           type: boolean
         retained:
           type: boolean
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     MessageDetails:
       type: object
       additionalProperties: false
@@ -4193,6 +4962,12 @@ components:
           contentEncoding: base64
         cut:
           type: boolean
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     NewAccessKey:
       type: object
       additionalProperties: false
@@ -4223,6 +4998,20 @@ components:
             $ref: '#/components/schemas/Message'
         job:
           $ref: '#/components/schemas/Job'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
+          type: array
+          items:
+            type: string
+        jobs:
+          type: array
+          items:
+            $ref: '#/components/schemas/Job'
     Overview:
       type: object
       additionalProperties: false
@@ -4264,6 +5053,16 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Check'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
+          type: array
+          items:
+            type: string
     Peak:
       type: object
       additionalProperties: false
@@ -4322,6 +5121,12 @@ components:
           type: string
         maxMessageBytes:
           type: integer
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Retention:
       type: object
       additionalProperties: false
@@ -4345,6 +5150,12 @@ components:
           format: date-time
         truncated:
           type: boolean
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Role:
       type: object
       additionalProperties: false
@@ -4359,6 +5170,67 @@ components:
           type: boolean
         rules:
           type: integer
+    Rule:
+      type: object
+      additionalProperties: false
+      required:
+      - pattern
+      - by
+      - shards
+      - formerShards
+      - version
+      - phase
+      properties:
+        pattern:
+          type: string
+        by:
+          type: string
+          enum:
+          - whole
+          - name
+          - key
+        shards:
+          type: array
+          items:
+            type: string
+        formerShards:
+          type: array
+          items:
+            type: string
+        version:
+          type: integer
+          format: int64
+        phase:
+          type: string
+          enum:
+          - stable
+          - preparing
+          - sealing
+          - releasing
+          - unset
+    RuleDetails:
+      type: object
+      additionalProperties: false
+      required:
+      - rule
+      - owners
+      - slots
+      - waitingFor
+      properties:
+        rule:
+          $ref: '#/components/schemas/Rule'
+        owners:
+          type: array
+          items:
+            type: string
+        slots:
+          type: array
+          items:
+            $ref: '#/components/schemas/Slots'
+        waitingFor:
+          type: array
+          items:
+            type: string
     Sample:
       type: object
       additionalProperties: false
@@ -4378,6 +5250,12 @@ components:
         unsettled:
           type: integer
           format: int64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Scheduled:
       type: object
       additionalProperties: false
@@ -4396,6 +5274,12 @@ components:
           type: string
         sizeBytes:
           type: integer
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Setting:
       type: object
       additionalProperties: false
@@ -4410,6 +5294,82 @@ components:
           type: string
         origin:
           type: string
+    Shard:
+      type: object
+      additionalProperties: false
+      required:
+      - shard
+      - state
+      - leader
+      - replicas
+      - rules
+      - problem
+      properties:
+        shard:
+          type: string
+        state:
+          type: string
+          enum:
+          - serving
+          - draining
+          - drained
+          - unreachable
+        leader:
+          type: string
+        replicas:
+          type: integer
+        inSync:
+          type: integer
+          format: int64
+        rules:
+          type: integer
+          format: int64
+        unsettled:
+          type: integer
+          format: int64
+        connections:
+          type: integer
+          format: int64
+        diskFreeBytes:
+          type: integer
+          format: int64
+        metadataLag:
+          type: integer
+          format: int64
+        problem:
+          type: string
+    ShardChange:
+      type: object
+      additionalProperties: false
+      required:
+      - summary
+      - done
+      - details
+      - changing
+      properties:
+        summary:
+          type: string
+        done:
+          type: boolean
+        details:
+          type: array
+          items:
+            type: string
+        changing:
+          type: array
+          items:
+            type: string
+    Slots:
+      type: object
+      additionalProperties: false
+      required:
+      - shard
+      - slots
+      properties:
+        shard:
+          type: string
+        slots:
+          type: integer
     Status:
       type: object
       additionalProperties: false
@@ -4464,6 +5424,12 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/Holder'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Store:
       type: object
       additionalProperties: false
@@ -4533,6 +5499,12 @@ components:
         unacknowledged:
           type: integer
           format: int64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Timeline:
       type: object
       additionalProperties: false
@@ -4553,6 +5525,16 @@ components:
           format: int64
         note:
           type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
+          type: array
+          items:
+            type: string
     Token:
       type: object
       additionalProperties: false
@@ -4625,6 +5607,12 @@ components:
           format: int64
         checks:
           type: integer
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     User:
       type: object
       additionalProperties: false

@@ -85,7 +85,24 @@ public final class AdministeredBroker implements AutoCloseable {
     }
 
     private static AdministeredBroker member(Path data, List<String> seeds, String... sets) throws Exception {
-        var cluster = new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 1, 8);
+        return member(data, new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 1, 8), sets);
+    }
+
+    /** Starts the only voter of a shard of this broker's cluster. */
+    public AdministeredBroker shard(String name, Path itsData, String... sets) throws Exception {
+        return member(itsData, shardSettings(name), sets);
+    }
+
+    /** Like {@link #shard}, but does not start it yet. */
+    public AdministeredBroker prepareShard(String name, Path itsData) {
+        return new AdministeredBroker(itsData, shardSettings(name), List.of());
+    }
+
+    private ClusterSettings shardSettings(String name) {
+        return new ClusterSettings("test", true, List.of(broker.clusterAddress()), 0, 1, 8).withShard(name);
+    }
+
+    private static AdministeredBroker member(Path data, ClusterSettings cluster, String... sets) throws Exception {
         AdministeredBroker member = new AdministeredBroker(data, cluster, List.of(sets)).start();
         await("it has a leader and its rules")
                 .atMost(Duration.ofMinutes(1))

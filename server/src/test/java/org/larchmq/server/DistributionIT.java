@@ -202,6 +202,11 @@ class DistributionIT {
         assertThat(said).contains("was killed (kill -9)", "none missing, none twice", "byte by byte", "All 520 orders");
     }
 
+    @Test
+    void shardQuickstartKeepsOrderThroughGrowthAndFailover() throws Exception {
+        assertThat(quickstart("--shards")).contains("was killed (kill -9)", "each customer's in order");
+    }
+
     /** Returns what it says. Nothing of it is left. */
     private String quickstart(String... options) throws Exception {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));

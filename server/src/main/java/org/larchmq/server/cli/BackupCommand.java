@@ -18,7 +18,9 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Words;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.output.ReadProgress;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.RunningBroker;
@@ -124,11 +126,26 @@ final class BackupCommand implements Callable<Integer> {
         new NioDisk(complete.getParent()).syncDirectory("");
         int users = new UsersFile(complete.resolve(USERS)).rules().users().size();
         String summary = "The backup in %s has the committed log up to %,d; every entry was checked. It has %s."
-                .formatted(target, endOffset, Words.count(users, "user"));
+                        .formatted(target, endOffset, Words.count(users, "user"))
+                + (isMember ? shardReminder() : "");
         output.printDone(
                 spec.commandLine().getOut(),
                 Json.of("summary", summary, "directory", complete.toString(), "endOffset", endOffset, "users", users));
         return ExitCodes.OK;
+    }
+
+    /** Empty with one shard, or if the broker cannot be asked. */
+    private String shardReminder() {
+        try {
+            Optional<RunningBroker> broker = RunningBroker.read(data.directory())
+                    .filter(found -> !found.adminUrl().isEmpty());
+            Object shard = broker.isEmpty()
+                    ? null
+                    : AdminClient.of(broker.get()).call("status", Map.of()).get(ShardFields.SHARD);
+            return shard == null ? "" : " It covers only shard '" + shard + "'; back up the other shards too.";
+        } catch (IOException | AdminException e) {
+            return "";
+        }
     }
 
     private long copyLog(Disk source, Disk copy, boolean isMember, int timeoutSeconds)

@@ -40,6 +40,8 @@ final class Commands {
             "sql",
             "backup",
             "cluster",
+            "shard",
+            "placement",
             "context",
             "whoami",
             "audit",
@@ -62,17 +64,21 @@ final class Commands {
             "rig");
 
     /** The groups of operations; their commands are made from the list of operations. */
-    private static final Map<String, String> GROUPS = Map.of(
-            "destination", "List, create, configure, pause, purge and delete queues and topics.",
-            "message", "Browse, send, move, copy, delete and redrive messages.",
-            "job", "Monitor and cancel bulk message operations.",
-            "subscription", "List subscriptions with their lag, and delete durable ones.",
-            "consumer", "List consumers.",
-            "connection", "List and close connections.",
-            "schedule", "List, cancel and reschedule scheduled (delayed) messages.",
-            "transactions", "List, commit and roll back prepared XA branches and transactional (half) messages.",
-            "keys", "List and unblock message groups (JMSXGroupID).",
-            "logs", "Change the broker's log level.");
+    private static final Map<String, String> GROUPS = Map.ofEntries(
+            Map.entry("destination", "List, create, configure, pause, purge and delete queues and topics."),
+            Map.entry("message", "Browse, send, move, copy, delete and redrive messages."),
+            Map.entry("job", "Monitor and cancel bulk message operations."),
+            Map.entry("subscription", "List subscriptions with their lag, and delete durable ones."),
+            Map.entry("consumer", "List consumers."),
+            Map.entry("connection", "List and close connections."),
+            Map.entry("schedule", "List, cancel and reschedule scheduled (delayed) messages."),
+            Map.entry(
+                    "transactions",
+                    "List, commit and roll back prepared XA branches and transactional (half) messages."),
+            Map.entry("keys", "List and unblock message groups (JMSXGroupID)."),
+            Map.entry("logs", "Change the broker's log level."),
+            Map.entry("shard", "List, drain, remove and replace the shards of a cluster."),
+            Map.entry("placement", "Assign destinations to shards, and follow such changes."));
 
     private Commands() {}
 

@@ -3,16 +3,19 @@ package org.larchmq.server.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.larchmq.server.job.JobView;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Check;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.operation.Parameter;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 import picocli.CommandLine;
 
@@ -32,7 +35,13 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
                     .println(more + " Next page: --after '"
                             + Tables.printable(next).replace("'", "'\\''") + "'");
         }
-        return ExitCodes.OK;
+        return reportMissingShards(answer);
+    }
+
+    private int reportMissingShards(Map<String, Object> answer) {
+        Optional<String> missing = ShardFields.describeMissing(answer);
+        missing.ifPresent(text -> command.getErr().println("Incomplete: " + Tables.printable(text)));
+        return missing.isPresent() ? ExitCodes.PARTLY : ExitCodes.OK;
     }
 
     int check(Map<String, Object> arguments) throws IOException {
@@ -49,10 +58,11 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
     /** @param asks whether a dry run is shown first, and the person has to agree */
     int change(String operation, Map<String, Object> arguments, boolean asks) throws IOException {
         Map<String, Object> outcome = client.call(operation, asks ? confirmed(operation, arguments) : arguments);
-        if (outcome.containsKey("job")) return follow(Json.object(outcome.get("job")));
+        if (outcome.containsKey("job"))
+            return followAll(Json.objects(outcome.getOrDefault("jobs", List.of(outcome.get("job")))));
         if (output.isForPeople()) tell(outcome, command.getOut());
         else output.print(command.getOut(), outcome);
-        return ExitCodes.OK;
+        return reportMissingShards(outcome);
     }
 
     /** Returns the arguments to which the person has agreed. Of one message they name the id that was shown. */
@@ -75,34 +85,53 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
         to.println(Tables.printable(outcome.get("summary").toString()));
     }
 
-    private int follow(Map<String, Object> begun) throws IOException {
+    /** A change has one job on each of its shards. */
+    private int followAll(List<Map<String, Object>> begun) throws IOException {
+        for (Map<String, Object> job : begun) {
+            if (JobView.read(job).state() != JobView.State.RUNNING) continue;
+            command.getErr()
+                    .println("Job " + job.get("id") + " continues if you press Ctrl-C; 'larchmq job cancel "
+                            + job.get("id") + shard(" --shard ", job) + "' cancels it");
+        }
+        List<Map<String, Object>> ended = new ArrayList<>();
+        for (Map<String, Object> job : begun) ended.add(follow(job));
+        if (!output.isForPeople())
+            output.print(command.getOut(), ended.size() == 1 ? ended.get(0) : Json.of("jobs", ended));
+        List<JobView> jobs = ended.stream().map(JobView::read).toList();
+        if (jobs.stream().anyMatch(job -> job.state() != JobView.State.DONE)) return ExitCodes.FAILED;
+        return jobs.stream().anyMatch(job -> job.held() + job.failed() > 0) ? ExitCodes.PARTLY : ExitCodes.OK;
+    }
+
+    private static String shard(String prefix, Map<String, Object> job) {
+        return job.containsKey(ShardFields.SHARD) ? prefix + job.get(ShardFields.SHARD) : "";
+    }
+
+    private Map<String, Object> follow(Map<String, Object> begun) throws IOException {
+        Map<String, Object> arguments = Json.of("id", begun.get("id"), "wait", 2);
+        if (begun.containsKey(ShardFields.SHARD)) arguments.put(ShardFields.SHARD, begun.get(ShardFields.SHARD));
         Map<String, Object> latest = begun;
         JobView job = JobView.read(latest);
         while (job.state() == JobView.State.RUNNING) {
-            command.getErr()
-                    .println(
-                            latest == begun
-                                    ? "Job " + job.id() + " continues if you press Ctrl-C; 'larchmq job cancel "
-                                            + job.id() + "' cancels it"
-                                    : "%,d of at most %,d messages, %,d a second"
-                                            .formatted(job.done(), job.atMost(), job.perSecond()));
-            latest = client.call("job show", Map.of("id", job.id(), "wait", 2));
+            if (latest != begun)
+                command.getErr()
+                        .println("%,d of at most %,d messages, %,d a second"
+                                        .formatted(job.done(), job.atMost(), job.perSecond())
+                                + shard(" on shard ", begun));
+            latest = client.call("job show", arguments);
             if (!latest.get("started").equals(begun.get("started"))) {
                 throw new IOException("the leader has changed, and job " + job.id()
                         + " was interrupted. Remedy: check the queues, and start it again");
             }
             job = JobView.read(latest);
         }
-        if (output.isForPeople()) report(job);
-        else output.print(command.getOut(), latest);
-        if (job.state() != JobView.State.DONE) return ExitCodes.FAILED;
-        return job.held() + job.failed() > 0 ? ExitCodes.PARTLY : ExitCodes.OK;
+        if (output.isForPeople()) report(job, shard(" on shard ", begun));
+        return latest;
     }
 
-    private void report(JobView job) {
+    private void report(JobView job, String where) {
         PrintWriter out = command.getOut();
-        out.println(Tables.printable("Job " + job.id() + " (" + job.what() + ") " + Json.word(job.state()) + ": "
-                + Words.count(job.done(), "message")));
+        out.println(Tables.printable("Job " + job.id() + where + " (" + job.what() + ") " + Json.word(job.state())
+                + ": " + Words.count(job.done(), "message")));
         if (job.held() > 0) out.println(Words.count(job.held(), "message") + " stayed with consumers");
         if (!job.problem().isEmpty())
             out.println((job.failed() > 0 ? Words.count(job.failed(), "message") + " stayed: " : "")

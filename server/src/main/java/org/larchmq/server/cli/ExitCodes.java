@@ -31,7 +31,7 @@ public final class ExitCodes {
     /** Somebody uses what is to be deleted. */
     public static final int IN_USE = 9;
 
-    /** Some messages stayed where they are (purge, move, redrive). */
+    /** Some messages stayed where they are (purge, move, redrive), or a shard did not answer. */
     public static final int PARTLY = 10;
 
     /** The broker has stopped itself after a failure. */

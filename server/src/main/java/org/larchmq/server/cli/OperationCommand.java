@@ -14,6 +14,7 @@ import org.larchmq.server.operation.Operation;
 import org.larchmq.server.operation.Operations;
 import org.larchmq.server.operation.Outcome;
 import org.larchmq.server.operation.Parameter;
+import org.larchmq.server.operation.ShardOperations;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,6 +66,10 @@ final class OperationCommand implements Callable<Integer> {
             spec.addOption(OptionSpec.builder("-y", "--yes")
                     .description("Do not ask for confirmation.")
                     .build());
+        if (ShardChangeRunner.mayTakeLong(operation))
+            spec.addOption(OptionSpec.builder("--no-wait")
+                    .description("Return once the change has begun, without following it.")
+                    .build());
         spec.addMixin("target", CommandSpec.forAnnotatedObject(target));
         spec.addMixin("output", CommandSpec.forAnnotatedObject(output));
         spec.addOption(OptionSpec.builder("-h", "--help")
@@ -84,7 +89,8 @@ final class OperationCommand implements Callable<Integer> {
                         .map(usual -> " Default: " + usual + ".")
                         .orElse("");
         ArgSpec argument;
-        boolean isNamed = operation.name().equals("seek") && parameter.name().equals("to");
+        boolean isNamed = operation.name().equals("seek") && parameter.name().equals("to")
+                || parameter.name().equals("shards");
         if (parameter.isRequired() && !isNamed || isCheck()) {
             argument = PositionalParamSpec.builder()
                     .index(Integer.toString(spec.positionalParameters().size()))
@@ -143,11 +149,13 @@ final class OperationCommand implements Callable<Integer> {
     }
 
     private int run(Exchange exchange, Map<String, Object> arguments) throws IOException {
-        if (operation.result() == Outcome.class) {
-            boolean asks = operation.effect() == Operation.Effect.DESTROYS
-                    && !spec.commandLine().getParseResult().matchedOptionValue("--yes", false)
-                    && !Boolean.TRUE.equals(arguments.get(Parameter.DRY_RUN.name()));
-            return exchange.change(operation.name(), arguments, asks);
+        boolean asks = operation.effect() == Operation.Effect.DESTROYS
+                && !spec.commandLine().getParseResult().matchedOptionValue("--yes", false)
+                && !Boolean.TRUE.equals(arguments.get(Parameter.DRY_RUN.name()));
+        if (operation.result() == Outcome.class) return exchange.change(operation.name(), arguments, asks);
+        if (operation.result() == ShardOperations.ShardChange.class) {
+            boolean waits = !spec.commandLine().getParseResult().matchedOptionValue("--no-wait", false);
+            return new ShardChangeRunner(exchange).run(operation, arguments, asks, waits);
         }
         return switch (operation.name()) {
             case "check" -> exchange.check(arguments);

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.json.Json;
@@ -30,6 +32,7 @@ abstract class RulesCommand implements Callable<Integer> {
     private Output output;
 
     private final List<String> said = new ArrayList<>();
+    private final Set<String> incomplete = new LinkedHashSet<>();
 
     @Mixin
     private SettingOptions settings;
@@ -38,6 +41,7 @@ abstract class RulesCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         try {
             run(editor());
+            incomplete.forEach(why -> say("The change is stored, but not yet in effect everywhere: " + why));
             PrintWriter out = spec.commandLine().getOut();
             if (output.isForPeople()) said.forEach(line -> out.println(Tables.printable(line)));
             else if (!said.isEmpty())
@@ -56,7 +60,7 @@ abstract class RulesCommand implements Callable<Integer> {
                             + " Remedy: add --data DIR, or leave them out and name the broker with --context NAME");
         }
         Path directory = target.unservedDirectory().orElse(null);
-        if (directory == null) return new RulesOverHttp(target.client());
+        if (directory == null) return new RulesOverHttp(target.client(), incomplete::add);
         if (Files.isDirectory(directory) && Directory.isMember(NioDisk.readOnly(directory))) {
             throw new CommandException(
                     ExitCodes.NOT_RUNNING,
@@ -69,7 +73,7 @@ abstract class RulesCommand implements Callable<Integer> {
     abstract void run(RuleEditor editor) throws IOException;
 
     int exitCode() {
-        return ExitCodes.OK;
+        return incomplete.isEmpty() ? ExitCodes.OK : ExitCodes.PARTLY;
     }
 
     final void say(String line) {

@@ -7,16 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Grant;
 import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 
 /** Edits the rules of a running broker, which checks the caller's role and records each change. */
-record RulesOverHttp(AdminClient client) implements RuleEditor {
+record RulesOverHttp(AdminClient client, Consumer<String> incomplete) implements RuleEditor {
     private static final int PAGE = 500;
 
     @Override
@@ -54,32 +56,36 @@ record RulesOverHttp(AdminClient client) implements RuleEditor {
             throws IOException {
         Map<String, Object> arguments = Json.of("user", name, "password", password, "roles", roles, "limits", limits);
         arguments.values().removeIf(Objects::isNull);
-        client.call("user set", arguments);
+        change("user set", arguments);
     }
 
     @Override
     public void removeUser(String name) throws IOException {
-        client.call("user remove", Map.of("user", name));
+        change("user remove", Map.of("user", name));
     }
 
     @Override
     public void addRole(String name) throws IOException {
-        client.call("role add", Map.of("role", name));
+        change("role add", Map.of("role", name));
     }
 
     @Override
     public void removeRole(String name) throws IOException {
-        client.call("role remove", Map.of("role", name));
+        change("role remove", Map.of("role", name));
     }
 
     @Override
     public void grant(String role, Grant grant) throws IOException {
-        client.call("permission grant", arguments(role, grant));
+        change("permission grant", arguments(role, grant));
     }
 
     @Override
     public void revoke(String role, Grant grant) throws IOException {
-        client.call("permission revoke", arguments(role, grant));
+        change("permission revoke", arguments(role, grant));
+    }
+
+    private void change(String operation, Map<String, Object> arguments) throws IOException {
+        ShardFields.describeMissing(client.call(operation, arguments)).ifPresent(incomplete);
     }
 
     private static Map<String, Object> arguments(String role, Grant grant) {

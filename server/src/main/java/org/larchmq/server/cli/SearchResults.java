@@ -41,12 +41,12 @@ final class SearchResults {
                 isForPeople && !isTrace
                         ? items.stream().flatMap(SearchResults::rows).toList()
                         : items);
-        exchange.print(answer);
+        int exitCode = exchange.print(answer);
         String note = !isTrace && items.isEmpty()
                 ? "A consumed message is found only if its destination has retention. Try 'larchmq message trace'."
                 : answer.getOrDefault("note", "").toString();
         if (isForPeople && !note.isEmpty()) exchange.command().getErr().println(Tables.printable(note));
-        return ExitCodes.OK;
+        return exitCode;
     }
 
     /** One row per subscription. */
@@ -58,7 +58,7 @@ final class SearchResults {
         Map<String, Object> message = Json.object(found.get("message"));
         return subscriptions.stream().map(subscription -> {
             Map<String, Object> row = new LinkedHashMap<>();
-            for (String name : List.of("id", "destination", "state", "time", "place"))
+            for (String name : List.of("id", "destination", "state", "time", "place", "shard"))
                 row.put(name, found.getOrDefault(name, ""));
             row.put("subscription", subscription.getOrDefault("name", ""));
             row.put("client", subscription.getOrDefault("client", ""));

@@ -50,6 +50,10 @@ final class Tables {
                         .append(label)
                         .append('\n')
                         .append(table(Json.objects(list)).indent(indent.length() + 2));
+            } else if (name.equals("waitingFor") && value instanceof List<?> causes) {
+                text.append('\n').append(label).append('\n');
+                causes.forEach(
+                        cause -> text.append(printable(indent + "  " + cause)).append('\n'));
             } else {
                 text.append(label).append(' ').append(cell(name, value)).append('\n');
             }

@@ -17,6 +17,7 @@ import org.larchmq.server.operation.Logins;
 import org.larchmq.server.operation.Operation;
 import org.larchmq.server.operation.Operations;
 import org.larchmq.server.operation.Parameter;
+import org.larchmq.server.operation.ShardFields;
 
 /** Describes the HTTP API. A test compares the result with docs/reference/openapi.yaml, so that no change of the contract goes unseen. */
 final class OpenApi {
@@ -108,7 +109,7 @@ final class OpenApi {
     }
 
     private void add(Operation operation) {
-        Object result = operation.isList() ? page(operation.result()) : schema(operation.result());
+        Object result = operation.isList() ? page(operation) : schema(operation.result());
         Map<String, Object> route = add(
                 operation.method().toLowerCase(Locale.ROOT),
                 operation.path(),
@@ -155,16 +156,21 @@ final class OpenApi {
         return schema;
     }
 
-    private Object page(Class<?> item) {
-        return object(
-                Json.of(
-                        "items",
-                        Json.of("type", "array", "items", schema(item)),
-                        "next",
-                        type("string"),
-                        "total",
-                        schema(long.class)),
-                List.of("items", "next"));
+    private Object page(Operation operation) {
+        Map<String, Object> properties = Json.of(
+                "items",
+                Json.of("type", "array", "items", schema(operation.result())),
+                "next",
+                type("string"),
+                "total",
+                schema(long.class));
+        if (operation.scope().takesShard()) addOptional(ShardFields.Missing.class, properties);
+        return object(properties, List.of("items", "next"));
+    }
+
+    private void addOptional(Class<?> fields, Map<String, Object> properties) {
+        for (RecordComponent field : fields.getRecordComponents())
+            properties.put(field.getName(), schema(field.getGenericType()));
     }
 
     private Object schema(Type type) {
@@ -198,6 +204,7 @@ final class OpenApi {
             properties.put(component.getName(), schema(component.getGenericType()));
             if (component.getType() != Optional.class) required.add(component.getName());
         }
+        ShardFields.of(type).forEach(fields -> addOptional(fields, properties));
         String name = type.getSimpleName().replaceFirst("View$", "");
         schemas.put(name, object(properties, required));
         return Map.of("$ref", "#/components/schemas/" + name);

@@ -1,5 +1,7 @@
 package org.larchmq.server.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
@@ -82,6 +84,11 @@ public final class Json {
             case VALUE_NULL -> null;
             default -> in.getString();
         };
+    }
+
+    /** Converts a record to a mutable tree, as another process would read it. */
+    public static Map<String, Object> tree(Object value) {
+        return readObject(text(value).getBytes(UTF_8));
     }
 
     /** Casts a part of a tree that is known to be an object. */

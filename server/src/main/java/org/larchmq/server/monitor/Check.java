@@ -22,7 +22,10 @@ public record Check(Name name, Status status, String detail, String remedy) {
         DEAD_LETTERS,
         LAG,
         OLDEST,
-        CONNECTIONS
+        CONNECTIONS,
+        SHARDS,
+        PLACEMENT,
+        TRANSACTIONS
     }
 
     /** The ordinal is the exit code of {@code larchmq check}. */

@@ -33,6 +33,7 @@ final class Checks {
                         vitals.connections() >= vitals.maxConnections(),
                         "%,d of %,d connections are open".formatted(vitals.connections(), vitals.maxConnections()),
                         "Look for a client that leaks connections, or raise network.maxConnections")));
+        reading.shard().ifPresent(shard -> all.addAll(shard.checks()));
         all.sort(Comparator.comparing(Check::name));
         return all;
     }

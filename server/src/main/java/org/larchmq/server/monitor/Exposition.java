@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.larchmq.broker.session.Views.Buckets;
 
 /** Collects the series of one scrape, and writes them in the text format of Prometheus. Not thread safe. */
@@ -14,6 +15,12 @@ final class Exposition {
     private final Map<String, GaugeSnapshot.Builder> gauges = new HashMap<>();
     private final Map<String, CounterSnapshot.Builder> counters = new HashMap<>();
     private final MetricSnapshots.Builder all = MetricSnapshots.builder();
+    private final Labels common;
+
+    /** @param shard labels every series, if the cluster has several */
+    Exposition(Optional<String> shard) {
+        common = shard.map(name -> Labels.of("shard", name)).orElse(Labels.EMPTY);
+    }
 
     /** @param labels names and values in turn */
     void gauge(String name, String help, double value, String... labels) {
@@ -21,7 +28,7 @@ final class Exposition {
                         name, absent -> GaugeSnapshot.builder().name(name).help(help))
                 .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
                         .value(value)
-                        .labels(Labels.of(labels))
+                        .labels(common.merge(Labels.of(labels)))
                         .build());
     }
 
@@ -31,7 +38,7 @@ final class Exposition {
                         name, absent -> CounterSnapshot.builder().name(name).help(help))
                 .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .value(Math.max(0, value))
-                        .labels(Labels.of(labels))
+                        .labels(common.merge(Labels.of(labels)))
                         .build());
     }
 
@@ -43,6 +50,7 @@ final class Exposition {
                 bounds, i -> i == counts.length - 1 ? Double.POSITIVE_INFINITY : (buckets.firstBound() << i) / perUnit);
         var point = HistogramSnapshot.HistogramDataPointSnapshot.builder()
                 .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, counts))
+                .labels(common)
                 .sum(buckets.sum() / perUnit);
         all.metricSnapshot(HistogramSnapshot.builder()
                 .name(name)

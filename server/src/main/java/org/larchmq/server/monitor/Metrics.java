@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.larchmq.broker.Inspection;
@@ -42,17 +43,20 @@ public final class Metrics {
             ErrorCode.MESSAGE_TOO_LARGE,
             ErrorCode.INVALID_DESTINATION);
 
-    private final Exposition out = new Exposition();
+    private final Exposition out;
 
-    private Metrics() {}
+    private Metrics(Optional<ShardHealth> shard) {
+        out = new Exposition(shard.map(ShardHealth::name));
+    }
 
     /** The metrics of the whole broker, which name no destination. */
     public static byte[] ofBroker(Reading reading, List<Check> checks) throws IOException {
-        Metrics metrics = new Metrics();
+        Metrics metrics = new Metrics(reading.shard());
         metrics.state(reading, checks);
         reading.vitals().ifPresent(metrics::vitals);
         reading.figures().ifPresent(metrics::messages);
         reading.figures().ifPresent(figures -> metrics.store(figures.store(), figures.latencies()));
+        metrics.shards(reading.shard());
         metrics.jvm();
         return metrics.out.text();
     }
@@ -62,7 +66,9 @@ public final class Metrics {
      * series every sum over a cluster would count them several times, and with an error a healthy follower would be down.
      */
     public static byte[] ofDestinations(Node node, NamePattern pattern) throws IOException {
-        Metrics metrics = new Metrics();
+        Metrics metrics = new Metrics(node.inspection()
+                .filter(broker -> node.phase() != Node.Phase.STOPPING)
+                .flatMap(ShardHealth::read));
         boolean isServing = node.phase() == Node.Phase.SERVING;
         metrics.out.gauge(
                 "larchmq_destinations_shown",
@@ -124,6 +130,26 @@ public final class Metrics {
                 "larchmq_replicas_missing",
                 "Cluster members that are unreachable, lagging, or missing from cluster.replicas.",
                 reading.cluster().map(Metrics::missingReplicas).orElse(0L));
+    }
+
+    private void shards(Optional<ShardHealth> shard) {
+        Optional<ShardHealth.Pending> pending = shard.flatMap(ShardHealth::pending);
+        out.gauge(
+                "larchmq_shards_unreachable",
+                "Shards without a leader that this broker can reach.",
+                shard.map(ShardHealth::unreachable).orElse(0L));
+        out.gauge(
+                "larchmq_metadata_lag_versions",
+                "Metadata versions that this shard has yet to copy from main.",
+                shard.map(ShardHealth::metadataLag).orElse(0L));
+        out.gauge(
+                "larchmq_partitions_held",
+                "Partitions that deliver nothing until their previous owners are consumed.",
+                pending.map(ShardHealth.Pending::heldPartitions).orElse(0));
+        out.gauge(
+                "larchmq_transactions_in_doubt",
+                "Cross-shard transactions that wait for their coordinator.",
+                pending.map(ShardHealth.Pending::inDoubt).orElse(0));
     }
 
     private static long missingReplicas(ClusterStatus cluster) {

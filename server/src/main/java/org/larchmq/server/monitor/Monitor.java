@@ -101,7 +101,8 @@ public final class Monitor {
                 broker.map(Inspection::vitals),
                 figures,
                 cluster,
-                certificate);
+                certificate,
+                broker.filter(running -> withFigures && cluster.isPresent()).flatMap(ShardHealth::read));
     }
 
     private Reading.Certificate certificate(CurrentTls files) {
@@ -146,6 +147,11 @@ public final class Monitor {
         if (reading.cluster().isPresent())
             state = "The cluster is serving clients with "
                     + brokers(reading.cluster().get());
+        return withVerdict(state, checks);
+    }
+
+    /** Appends to a sentence how many checks fail. */
+    public static String withVerdict(String state, List<Check> checks) {
         long failing = checks.stream()
                 .filter(check -> check.status() != Check.Status.OK)
                 .count();

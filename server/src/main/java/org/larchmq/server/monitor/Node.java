@@ -16,6 +16,7 @@ import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.Inspection;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.sharding.ShardRegistry;
 import org.larchmq.cluster.status.ClusterStatus;
 
 /** The broker of this process, from before its recovery to its stop. Any thread. */
@@ -131,6 +132,12 @@ public final class Node {
     /** As {@link #ask}, for a result that is there at once. */
     public <T> T read(Function<Administrator, T> request) {
         return ask(request.andThen(CompletableFuture::completedFuture));
+    }
+
+    /** As {@link #ask}, for the registry of shards. */
+    public <T> T askRegistry(Function<ShardRegistry, CompletableFuture<T>> request) {
+        return ask(shard -> request.apply(
+                broker.inspection().sharding().orElseThrow(Node::notLeader).registry()));
     }
 
     public BrokerStatus status() {

@@ -11,6 +11,7 @@ import org.larchmq.cluster.status.ClusterStatus;
  *
  * @param vitals  empty during recovery
  * @param figures empty unless this broker serves clients
+ * @param shard   empty unless the cluster has several shards
  */
 public record Reading(
         Instant at,
@@ -19,7 +20,8 @@ public record Reading(
         Optional<Inspection.Vitals> vitals,
         Optional<Figures> figures,
         Optional<ClusterStatus> cluster,
-        Optional<Certificate> certificate) {
+        Optional<Certificate> certificate,
+        Optional<ShardHealth> shard) {
     /**
      * @param expires when the first certificate of its chain expires
      * @param signer  subject of that certificate; empty when it is the broker's own

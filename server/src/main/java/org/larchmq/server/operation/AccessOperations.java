@@ -140,6 +140,7 @@ public final class AccessOperations {
                         .answers(Verdict.class, AccessOperations::test),
                 reading("audit", "List this broker's audit log, newest first.")
                         .local()
+                        .scope(Scope.ONE_SHARD)
                         .by(ADMIN)
                         .with(SEARCH, Parameter.LEADER)
                         .paged()

@@ -50,10 +50,12 @@ public final class BrokerOperations {
     static List<Operation> all() {
         return List.of(
                 reading("overview", "Show the state of the broker, its totals and its checks.")
+                        .scope(Scope.SUMMARY)
                         .answers(
                                 Monitor.Overview.class,
                                 call -> call.services().monitor().overview()),
                 reading("status", "Show resource usage against each limit, and what pins log segments.")
+                        .scope(Scope.ONE_SHARD)
                         .answers(Status.class, BrokerOperations::status),
                 reading("check", "Run the health checks.")
                         .local()
@@ -63,6 +65,7 @@ public final class BrokerOperations {
                                 "history",
                                 "Show the message rates of the last hour. The 50 busiest destinations are always sampled,"
                                         + " others from the first request.")
+                        .scope(Scope.SUMMARY)
                         .with(OF)
                         .lists(History.Sample.class, BrokerOperations::history),
                 reading("settings", "List the effective settings and their sources.")
@@ -106,7 +109,7 @@ public final class BrokerOperations {
     }
 
     private static Page<Check> check(Call call) {
-        List<Check> chosen = LeaderChecks.all(
+        List<Check> chosen = LeaderChecks.ofAllShards(
                         call.services(), call.services().monitor().read())
                 .stream()
                 .filter(check -> call.get(CHECK).orElse(check.name()) == check.name())

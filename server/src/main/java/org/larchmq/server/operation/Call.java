@@ -61,7 +61,9 @@ record Call(Operation operation, Caller caller, String token, Map<String, Object
 
     /** Whether it concerns the broker that is asked, and not the leader of its cluster. */
     boolean isLocal() {
-        return operation.isLocal() && !(operation.parameters().contains(Parameter.LEADER) && get(Parameter.LEADER));
+        return operation.isLocal()
+                && get(Parameter.SHARD).isEmpty()
+                && !(operation.parameters().contains(Parameter.LEADER) && get(Parameter.LEADER));
     }
 
     boolean isDryRun() {

@@ -9,8 +9,10 @@ import org.larchmq.broker.session.Views.ConnectionView;
 import org.larchmq.broker.session.Views.ConsumerView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SubscriptionView;
+import org.larchmq.routing.Routes;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Words;
 
 /** Operations on connections, consumers and subscriptions. */
@@ -41,22 +43,28 @@ public final class ClientOperations {
     static List<Operation> all() {
         return List.of(
                 reading("subscription list", "List topic subscriptions, highest lag first.")
+                        .scope(Scope.TOTALS)
                         .with(OF_TOPIC)
                         .paged()
                         .lists(
                                 SubscriptionView.class,
-                                call -> call.list(all ->
-                                        all.subscriptions(filter(call.get(OF_TOPIC)), call.after(), call.limit()))),
+                                call -> call.list(all -> all.subscriptions(
+                                        ShardedLists.restrict(call, filter(call.get(OF_TOPIC))),
+                                        call.after(),
+                                        call.limit()))),
                 destroying("subscription delete", "Delete a durable subscription without consumers, and its messages.")
+                        .scope(Scope.SUBSCRIPTION)
                         .with(NAME, CLIENT)
                         .does(ClientOperations::unsubscribe),
                 reading("consumer list", "List consumers with their unacknowledged message counts.")
+                        .scope(Scope.ROWS)
                         .with(OF, CONNECTION)
                         .paged()
                         .lists(
                                 ConsumerView.class,
                                 call -> consumers(call, call.get(CONNECTION).orElse(0L))),
                 reading("connection list", "List the connections of messaging clients.")
+                        .scope(Scope.ROWS)
                         .with(SEARCH)
                         .paged()
                         .lists(
@@ -64,6 +72,7 @@ public final class ClientOperations {
                                 call -> call.list(
                                         all -> all.connections(call.get(SEARCH), call.after(), call.limit()))),
                 reading("connection show", "Show a connection and its consumers.")
+                        .scope(Scope.BY_ID)
                         .with(ID)
                         .answers(
                                 ConnectionDetails.class,
@@ -71,6 +80,7 @@ public final class ClientOperations {
                                         connection(call),
                                         consumers(call, call.get(ID)).items())),
                 destroying("connection close", "Close a connection; its unacknowledged messages are redelivered.")
+                        .scope(Scope.BY_ID)
                         .with(ID)
                         .does(ClientOperations::close));
     }
@@ -97,11 +107,19 @@ public final class ClientOperations {
     }
 
     private static Outcome unsubscribe(Call call) {
-        long messages = call.change(changes -> changes.unsubscribe(call.get(CLIENT), call.get(NAME), call.isDryRun()));
+        boolean isSampleOnly = call.isDryRun() && !ShardCall.of(call).self().equals(Routes.MAIN);
+        long messages = isSampleOnly
+                ? 0
+                : call.change(changes -> changes.unsubscribe(call.get(CLIENT), call.get(NAME), call.isDryRun()));
         String what = "subscription '" + call.get(NAME) + "' with " + Words.count(messages, "message");
         Outcome outcome = call.outcome("delete", "Deleted", what, messages);
         if (!call.isDryRun()) return outcome;
-        return outcome.withSample(Samples.ofSubscription(call, call.get(CLIENT), call.get(NAME)));
+        try {
+            return outcome.withSample(Samples.ofSubscription(call, call.get(CLIENT), call.get(NAME)));
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND) throw e;
+            return outcome; // its partitions are on other shards
+        }
     }
 
     private static Outcome close(Call call) {

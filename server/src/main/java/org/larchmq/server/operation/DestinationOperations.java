@@ -28,7 +28,7 @@ public final class DestinationOperations {
             Parameter.text("search", "Only names that contain this text.").or("");
     private static final Parameter<Optional<Kind>> KIND =
             Parameter.choice("kind", "Only this kind.", Kind.class).optional();
-    private static final Parameter<Listings.Order> SORT = Parameter.choice(
+    static final Parameter<Listings.Order> SORT = Parameter.choice(
                     "sort", "Sort order; numbers descend.", Listings.Order.class)
             .or(Listings.Order.NAME);
     private static final Parameter<Address> PATTERN = Parameter.address(
@@ -51,10 +51,12 @@ public final class DestinationOperations {
     static List<Operation> all() {
         return List.of(
                 reading("destination list", "List queues and topics with their statistics.")
+                        .scope(Scope.TOTALS)
                         .with(SEARCH, KIND, SORT)
                         .paged()
                         .lists(DestinationView.class, DestinationOperations::list),
                 reading("destination show", "Show the statistics and settings of a destination.")
+                        .scope(Scope.SUMMARY)
                         .on(DESTINATION, Permission.MANAGE)
                         .answers(
                                 DestinationDetails.class,
@@ -62,15 +64,19 @@ public final class DestinationOperations {
                                         call.destination(call.get(DESTINATION)),
                                         settings(call, call.get(DESTINATION)))),
                 changing("destination create", "Create a queue or topic, unless it exists.")
+                        .scope(Scope.EVERY_HOLDER)
                         .on(DESTINATION, Permission.CREATE)
                         .does(DestinationOperations::create),
                 destroying("destination delete", "Delete an unused destination and its messages.")
+                        .scope(Scope.EVERY_HOLDER)
                         .on(DESTINATION, Permission.DELETE)
                         .does(DestinationOperations::delete),
                 changing("destination pause", "Pause delivery to consumers; producers can still send.")
+                        .scope(Scope.DESTINATION_METADATA)
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, true)),
                 changing("destination resume", "Resume delivery to consumers.")
+                        .scope(Scope.DESTINATION_METADATA)
                         .on(DESTINATION, Permission.MANAGE)
                         .does(call -> pause(call, false)),
                 // by role only: a setting can route messages to any other queue
@@ -99,7 +105,8 @@ public final class DestinationOperations {
         Kind kind = call.get(KIND).orElse(null);
         Listings.Filter filter =
                 (isTopic, name) -> (kind == null || isTopic == (kind == Kind.TOPIC)) && name.contains(search);
-        return call.list(listings -> listings.destinations(filter, call.get(SORT), call.after(), call.limit()));
+        return call.list(listings ->
+                listings.destinations(ShardedLists.restrict(call, filter), call.get(SORT), call.after(), call.limit()));
     }
 
     private static List<SettingView> settings(Call call, Address of) {

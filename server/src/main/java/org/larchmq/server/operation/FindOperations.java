@@ -67,6 +67,7 @@ public final class FindOperations {
                 Operation.revealing(
                                 "message find",
                                 "Find messages by id, key or correlation id in the destinations you may browse.")
+                        .scope(Scope.ROWS)
                         .by(ConsoleRole.NONE)
                         .with(KEY, ONLY_IN)
                         .paged()
@@ -74,6 +75,7 @@ public final class FindOperations {
                 Operation.revealing(
                                 "message trace",
                                 "Show the timeline of a message in the traced destinations you may browse.")
+                        .scope(Scope.ROWS)
                         .by(ConsoleRole.NONE)
                         .with(ID, ONLY_IN)
                         .paged()
@@ -101,14 +103,22 @@ public final class FindOperations {
                 .map(FindOperations::view)
                 .toList();
         long dropped = call.read(shard -> shard.droppedTraceEvents());
+        return new Timeline(
+                events,
+                page.next(),
+                dropped,
+                note(dropped, events.isEmpty() && page.next().isEmpty()));
+    }
+
+    static String note(long dropped, boolean isEmpty) {
         String note = "";
         if (dropped > 0) {
             note = "The timeline may have gaps: the broker has dropped " + Words.count(dropped, "trace event")
                     + " because of load, low disk space, or a cluster that is not upgraded.";
-        } else if (events.isEmpty() && page.next().isEmpty()) {
+        } else if (isEmpty) {
             note = "No events were found. They are recorded after 'larchmq destination set queue://NAME trace on'.";
         }
-        return new Timeline(events, page.next(), dropped, note);
+        return note;
     }
 
     private static BiPredicate<DestinationKind, String> scope(Call call) {

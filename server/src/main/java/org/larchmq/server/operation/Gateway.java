@@ -41,15 +41,35 @@ public final class Gateway {
 
     /** Without a leader an operation that reads runs here, and says what this broker knows or why it cannot. */
     Object call(Call call, boolean isForLeader) {
-        checkArguments(call);
+        checkArguments(call, Set.of());
         authorize(call);
-        if (!isForLeader) return run(call);
+        if (!isForLeader) return runForCluster(call);
         return relay(call).orElseGet(() -> {
             boolean needsLeader = call.operation().effect() != Operation.Effect.READS
                     || call.operation().isLocal();
             if (needsLeader) services.node().administrator(); // says why there is none
-            return run(call);
+            return runForCluster(call);
         });
+    }
+
+    private static Object runForCluster(Call call) {
+        if (call.isLocal() || call.operation().scope() == Scope.OWN_SHARD) return run(call);
+        boolean isServing = call.services().node().phase() == Node.Phase.SERVING;
+        if (!isServing
+                && !call.operation().changes()
+                && call.get(Parameter.SHARD).isEmpty()) return run(call);
+        return ShardRouter.route(call).orElseGet(() -> run(call));
+    }
+
+    /** Runs this shard's part of a call. It is never passed on. */
+    static Object runPart(Call call) {
+        checkArguments(call, Set.of(ShardedLists.LOOKUP));
+        authorize(call);
+        call.services().node().administrator(); // only its leader speaks for a shard
+        Object result = run(call);
+        return call.operation().scope().changesMetadata() && !call.isDryRun()
+                ? ShardRouter.awaitCopies(call, result)
+                : result;
     }
 
     /** Records a call that the leader has not answered: it may have carried the call out, and died before its own audit. */
@@ -137,6 +157,8 @@ public final class Gateway {
         if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
         else if (result instanceof ImportedMessage.Result batch)
             call.audit(AuditEvent.Result.OK, batch.imported(), call.isDryRun() ? "dry run" : batch.rejection());
+        else if (result instanceof ShardOperations.ShardChange change)
+            call.audit(AuditEvent.Result.OK, 0, change.summary());
         else if (result instanceof ClusterOperations.ClusterChange change)
             call.audit(AuditEvent.Result.OK, 0, change.summary());
         else
@@ -147,11 +169,11 @@ public final class Gateway {
     }
 
     /** An unknown name is refused, since a misspelt filter or dryRun would otherwise destroy more than was meant. */
-    private static void checkArguments(Call call) {
+    private static void checkArguments(Call call, Set<String> internal) {
         List<String> known =
                 call.operation().parameters().stream().map(Parameter::name).toList();
         for (String name : call.arguments().keySet()) {
-            if (known.contains(name)) continue;
+            if (known.contains(name) || internal.contains(name)) continue;
             throw AdminError.BAD_REQUEST.because(
                     "'" + call.operation().name() + "' has no parameter '" + Trail.cut(name, 60) + "'",
                     known.isEmpty() ? "leave it out" : "use " + String.join(", ", known));

@@ -14,6 +14,9 @@ import org.larchmq.server.monitor.Node;
 
 /** Lets any broker of a cluster answer for all: a follower passes a call to the leader, which checks and audits it again. */
 public final class LeaderCalls {
+    /** Marks a call that the leader answers for its own shard only. */
+    private static final String PART = "part";
+
     private LeaderCalls() {}
 
     /** Returns the leader's result; empty when no leader has taken the call. */
@@ -22,23 +25,43 @@ public final class LeaderCalls {
     }
 
     static Optional<Object> send(Call call, Duration patience) {
-        Map<String, Object> fields =
-                Json.of("operation", call.operation().name(), "caller", call.caller(), "arguments", call.arguments());
+        Map<String, Object> fields = fields(call);
         if (!call.caller().user().equals(Caller.OWNER))
             fields.put("login", call.services().logins().fingerprint(call.caller(), call.token()));
         return send(call.services().node(), fields, patience);
     }
 
+    /** Like {@link #send(Call, Duration)}, but leaves the other shards out. */
+    static Optional<Object> sendPart(Call call, Duration patience) {
+        return decode(
+                Node.await(call.services().node().inspection().orElseThrow().callLeader(encodePart(call)), patience));
+    }
+
+    /** The caller's login must have been checked against this broker's users. */
+    static byte[] encodePart(Call call) {
+        Map<String, Object> fields = fields(call);
+        fields.put(PART, true);
+        fields.put("login", call.services().logins().fingerprint(call.caller()));
+        return Json.text(fields).getBytes(UTF_8);
+    }
+
+    private static Map<String, Object> fields(Call call) {
+        return Json.of("operation", call.operation().name(), "caller", call.caller(), "arguments", call.arguments());
+    }
+
     static Optional<Object> send(Node node, Map<String, Object> fields, Duration patience) {
         byte[] request = Json.text(fields).getBytes(UTF_8);
-        byte[] answer = Node.await(node.inspection().orElseThrow().callLeader(request), patience);
+        return decode(Node.await(node.inspection().orElseThrow().callLeader(request), patience));
+    }
+
+    static Optional<Object> decode(byte[] answer) {
         if (answer.length == 0) return Optional.empty();
         Map<String, Object> reply = Json.readObject(answer);
         if (reply.containsKey("problem")) throw AdminException.read(Json.object(reply.get("problem")));
         return Optional.of(reply.get("result"));
     }
 
-    /** Runs the call of a follower. It is never passed on again. */
+    /** Runs the call of a follower, or of the leader of another shard. */
     public static byte[] answer(Services services, byte[] request) {
         try {
             Map<String, Object> call = Json.readObject(request);
@@ -59,7 +82,7 @@ public final class LeaderCalls {
         Caller caller = new Caller(
                 (String) from.get("user"),
                 (String) from.get("address"),
-                from.get("via") + " through a follower",
+                from.get("via") + (call.containsKey(PART) ? " through another shard" : " through a follower"),
                 false);
         if (!caller.user().equals(Caller.OWNER))
             services.logins().checkFingerprint(caller, String.valueOf(call.get("login")));
@@ -68,6 +91,6 @@ public final class LeaderCalls {
         if (relayed.isLocal())
             throw AdminError.BAD_REQUEST.because(
                     "'" + operation.name() + "' concerns one broker", "ask that broker itself");
-        return new Gateway(services).call(relayed, false);
+        return call.containsKey(PART) ? Gateway.runPart(relayed) : new Gateway(services).call(relayed, false);
     }
 }

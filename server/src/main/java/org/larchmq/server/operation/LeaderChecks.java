@@ -2,10 +2,12 @@ package org.larchmq.server.operation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.cluster.status.ReplicaRole;
@@ -31,7 +33,21 @@ public final class LeaderChecks {
         List<Check> own = services.monitor().checks(reading);
         if (reading.phase() != Node.Phase.FOLLOWING) return own;
         Call overview = new Call(Operations.named("overview"), BROKER, "", Map.of(), services);
-        return complete(own, () -> LeaderCalls.send(overview, PATIENCE));
+        return complete(own, () -> LeaderCalls.sendPart(overview, PATIENCE));
+    }
+
+    /** Like {@link #all}, with the worst result of each check among the shards. */
+    static List<Check> ofAllShards(Services services, Reading reading) {
+        List<Check> own = all(services, reading);
+        if (reading.shard().isEmpty() || !reading.isReady()) return own;
+        Object overview = new Gateway(services).call(Operations.named("overview"), BROKER, "", Map.of());
+        Map<Check.Name, Check> worst = new EnumMap<>(Check.Name.class);
+        Json.objects(Json.tree(overview).get("checks")).stream()
+                .map(Check::read)
+                .forEach(check -> worst.put(check.name(), check));
+        for (Check check : own)
+            worst.merge(check.name(), check, BinaryOperator.maxBy(Comparator.comparing(Check::status)));
+        return List.copyOf(worst.values());
     }
 
     /** Whether this broker serves clients, or its leader reports it as an in-sync voter. */
@@ -45,7 +61,7 @@ public final class LeaderChecks {
                     .orElseThrow()
                     .self()
                     .address();
-            return LeaderCalls.send(overview, PATIENCE)
+            return LeaderCalls.sendPart(overview, PATIENCE)
                     .map(answer -> Json.object(answer).get("cluster"))
                     .stream()
                     .flatMap(cluster -> Json.objects(Json.object(cluster).get("brokers")).stream())

@@ -166,6 +166,11 @@ public final class Logins {
         return hash(find(from, token).verifier.orElse(""));
     }
 
+    /** Returns a hash of a user's current verifier. */
+    String fingerprint(Caller caller) {
+        return hash(verifierOf(caller.user()).orElse(""));
+    }
+
     /**
      * Checks a login that a follower has accepted, since its users may be out of date.
      *

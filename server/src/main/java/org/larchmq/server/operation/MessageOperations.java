@@ -69,8 +69,7 @@ public final class MessageOperations {
     static final Parameter<Optional<Long>> BEFORE = Parameter.time(
                     "before", "Only messages that the broker stored, or that became due, before this time.")
             .optional();
-    private static final Parameter<Boolean> LAST =
-            Parameter.flag("last", "Show the last page of the messages that match.");
+    static final Parameter<Boolean> LAST = Parameter.flag("last", "Show the last page of the messages that match.");
     private static final Parameter<Optional<Long>> SINCE = Parameter.time(
                     "since",
                     "Only messages sent at this time or later: a date, a time, or a duration ago such as 10min.")
@@ -115,32 +114,38 @@ public final class MessageOperations {
                 revealing(
                                 "message browse",
                                 "List the messages of a queue or subscription in the order of delivery, without taking them.")
+                        .scope(Scope.MESSAGES)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(SELECTOR, ORIGIN, ABOUT, CAUSE, REASON, EXCEPTION, FROM, BEFORE, LAST, SINCE)
                         .paged()
                         .lists(MessageView.class, MessageOperations::browse),
                 revealing("message show", "Show a message with the first 64 KiB of its body.")
+                        .scope(Scope.BY_ID)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID)
                         .answers(MessageDetails.class, MessageOperations::show),
                 revealing("message body", "Download the body of a message.")
+                        .scope(Scope.BY_ID)
                         .on(SOURCE, Permission.BROWSE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)
                         .with(PLACE, ID, PART)
                         .answers(BodyPart.class, MessageOperations::body),
                 changing("message send", "Send a persistent text message.")
+                        .scope(Scope.SEND)
                         .on(DESTINATION, Permission.SEND)
                         .with(TEXT, PROPERTIES, PRIORITY)
                         .does(MessageOperations::send),
                 revealing("message dead", "Count the dead letters of all queues by origin, reason and cause.")
+                        .scope(Scope.SUMMARY)
                         .with(BY)
                         .answers(DeadLetters.class, MessageOperations::dead));
     }
 
+    /** Returns the place within its shard. */
     private static String checkPlace(String text) {
-        if (text.matches("\\d[LM]\\d{1,18}")) return text;
+        if (text.matches("\\d[LM]\\d{1,18}(@[a-z0-9-]{1,32})?")) return text.replaceFirst("@.*", "");
         throw AdminError.BAD_REQUEST.because(
                 "'" + text + "' is not a message position",
                 "give one that 'larchmq message browse' shows, such as 4L120");
@@ -216,10 +221,14 @@ public final class MessageOperations {
         return new BodyPart(message.id(), message.bodyBytes(), part(call));
     }
 
+    static MessageRef message(Call call) {
+        return TextMessages.encode(
+                call.get(TEXT), call.get(PROPERTIES), call.get(PRIORITY).intValue());
+    }
+
     private static Outcome send(Call call) {
         Address to = call.get(DESTINATION);
-        MessageRef message = TextMessages.encode(
-                call.get(TEXT), call.get(PROPERTIES), call.get(PRIORITY).intValue());
+        MessageRef message = message(call);
         call.change(changes -> changes.send(to.isTopic(), to.name(), message));
         return Outcome.of("Sent " + MessageLayout.messageId(message.producerId(), message.sequence()) + " to " + to, 1);
     }

@@ -22,6 +22,7 @@ public record Operation(
         String summary,
         Effect effect,
         boolean isLocal,
+        Scope scope,
         ConsoleRole role,
         List<Need> needs,
         List<Parameter<?>> parameters,
@@ -44,7 +45,11 @@ public record Operation(
     public record Need(Permission permission, Parameter<Address> on) {}
 
     public String method() {
-        return effect == Effect.READS || effect == Effect.REVEALS ? "GET" : "POST";
+        return changes() ? "POST" : "GET";
+    }
+
+    boolean changes() {
+        return effect == Effect.CHANGES || effect == Effect.DESTROYS;
     }
 
     public String path() {
@@ -89,11 +94,13 @@ public record Operation(
         private final List<Parameter<?>> parameters = new ArrayList<>();
         private ConsoleRole role = ConsoleRole.OPERATOR;
         private boolean isLocal;
+        private Scope scope;
 
         private Builder(String name, String summary, Effect effect) {
             this.name = name;
             this.summary = summary;
             this.effect = effect;
+            this.scope = effect == Effect.READS || effect == Effect.REVEALS ? Scope.OWN_SHARD : Scope.METADATA;
         }
 
         Builder by(ConsoleRole lowest) {
@@ -114,6 +121,11 @@ public record Operation(
 
         Builder local() {
             isLocal = true;
+            return scope(Scope.OWN_SHARD);
+        }
+
+        Builder scope(Scope shards) {
+            scope = shards;
             return this;
         }
 
@@ -135,11 +147,13 @@ public record Operation(
 
         private Operation build(Class<?> result, boolean isList, Function<Call, ?> handler) {
             if (effect == Effect.DESTROYS) with(Parameter.DRY_RUN);
+            if (scope.takesShard()) with(Parameter.SHARD);
             return new Operation(
                     name,
                     summary,
                     effect,
                     isLocal,
+                    scope,
                     role,
                     List.copyOf(needs),
                     List.copyOf(parameters),

@@ -16,6 +16,7 @@ public final class Operations {
                     PendingOperations.all(),
                     TransferOperations.all(),
                     ClusterOperations.all(),
+                    ShardOperations.all(),
                     AccessOperations.all(),
                     AccessKeyOperations.all())
             .flatMap(List::stream)

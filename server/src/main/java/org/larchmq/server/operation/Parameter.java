@@ -40,6 +40,8 @@ public record Parameter<T>(
     static final Parameter<Address> DESTINATION = address("destination", "The name of a queue, or topic://NAME.");
     static final Parameter<Address> QUEUE = address("queue", "The name of the queue.");
     static final Parameter<Boolean> LEADER = flag("leader", "In a cluster, ask the leader instead of this broker.");
+    static final Parameter<Optional<String>> SHARD =
+            text("shard", "Only on this shard.", 32).notBlank().optional();
     public static final Parameter<Boolean> DRY_RUN =
             flag("dryRun", "Show what would happen without changing anything.");
 

@@ -50,10 +50,12 @@ final class ReplayOperations {
     static List<Operation> all() {
         return List.of(
                 reading("destination retention", "List how much each destination retains, and how far back.")
+                        .scope(Scope.TOTALS)
                         .with(ONLY)
                         .paged()
                         .lists(Views.RetentionView.class, ReplayOperations::retentions),
                 destroying("seek", "Deliver retained messages again to a queue or durable subscription.")
+                        .scope(Scope.EVERY_HOLDER)
                         .on(DESTINATION, Permission.MANAGE)
                         .with(TO, SUBSCRIPTION, CLIENT, DISCONNECT)
                         .does(ReplayOperations::seek));
@@ -84,7 +86,8 @@ final class ReplayOperations {
     private static Page<Views.RetentionView> retentions(Call call) {
         Optional<Address> only = call.get(ONLY);
         Listings.Filter filter = (isTopic, name) -> only.isEmpty() || only.get().equals(new Address(isTopic, name));
-        return call.list(listings -> listings.retentions(filter, call.after(), call.limit()));
+        return call.list(
+                listings -> listings.retentions(ShardedLists.restrict(call, filter), call.after(), call.limit()));
     }
 
     private static Outcome seek(Call call) {

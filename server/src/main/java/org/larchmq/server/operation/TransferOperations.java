@@ -38,11 +38,11 @@ public final class TransferOperations {
     private static final Parameter<Long> PART = Parameter.number("part", "Which part, from 0.", 0, Integer.MAX_VALUE)
             .or(0L);
     /** Optional, because the audit log records the first required argument. */
-    private static final Parameter<String> LINES = Parameter.text(
+    static final Parameter<String> LINES = Parameter.text(
                     "lines", "Up to " + MAX_IMPORT_LINES + " messages as JSON Lines.", MAX_TEXT_CHARS)
             .or("");
 
-    private static final Parameter<String> UPLOAD = Parameter.text(
+    static final Parameter<String> UPLOAD = Parameter.text(
                     "upload", "A unique name for a large body, which is sent in parts before its line.", 100)
             .or("");
     private static final Parameter<Long> OFFSET = Parameter.number(
@@ -67,6 +67,7 @@ public final class TransferOperations {
                 Operation.revealing(
                                 "message read",
                                 "Like browse, with whole messages in their stored encoding; used by export and sql.")
+                        .scope(Scope.MESSAGES)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(
                                 ReplayOperations.SUBSCRIPTION,
@@ -77,15 +78,18 @@ public final class TransferOperations {
                         .paged()
                         .lists(EncodedMessage.class, TransferOperations::read),
                 Operation.revealing("schedule show", "Show a delayed message with the first 64 KiB of its body.")
+                        .scope(Scope.ANY_HOLDER)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(ID)
                         .answers(MessageView.MessageDetails.class, TransferOperations::showDelayed),
                 Operation.revealing("schedule part", "Read a part of the body of a delayed message.")
+                        .scope(Scope.ANY_HOLDER)
                         .on(ReplayOperations.SOURCE, Permission.BROWSE)
                         .with(ID, PART)
                         .answers(DelayedPart.class, TransferOperations::delayedPart),
                 // by role only: the caller chooses message ids, and a batch may name any destination
                 Operation.changing("message import", "Store one batch of messages; for a file, use 'larchmq import'.")
+                        .scope(Scope.IMPORT)
                         .with(LINES, UPLOAD, OFFSET, BYTES, Parameter.DRY_RUN)
                         .answers(ImportedMessage.Result.class, TransferOperations::store));
     }
@@ -164,7 +168,7 @@ public final class TransferOperations {
         return call.change(changes -> changes.importMessages(messages, upload, call.isDryRun()));
     }
 
-    private static List<ImportedMessage> parse(String text, boolean isBodyUploaded) {
+    static List<ImportedMessage> parse(String text, boolean isBodyUploaded) {
         List<String> lines = text.lines().limit(MAX_IMPORT_LINES + 1).toList();
         if (lines.size() > MAX_IMPORT_LINES)
             throw AdminError.TOO_LARGE.because("a batch has at most " + MAX_IMPORT_LINES + " lines", "split it");

@@ -25,6 +25,7 @@ import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.monitor.Words;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.operation.TransferOperations;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.wire.Protocol;
@@ -119,7 +120,7 @@ public final class FileImport {
         file.forEach(progress, (number, bytes) -> {
             if (number >= firstLine) add(number, read(bytes));
         });
-        flush("");
+        flush(Map.of());
         return imported;
     }
 
@@ -128,7 +129,7 @@ public final class FileImport {
         byte[] whole = content.size() > Protocol.LARGE_MESSAGE_BYTES ? null : json(line);
         if (whole == null
                 || batch.size() + whole.length > BATCH_BYTES
-                || batchLines.size() == TransferOperations.MAX_IMPORT_LINES) flush("");
+                || batchLines.size() == TransferOperations.MAX_IMPORT_LINES) flush(Map.of());
         batchLines.add(number);
         if (whole != null && whole.length <= BATCH_BYTES) {
             batch.write(whole);
@@ -138,25 +139,23 @@ public final class FileImport {
         }
     }
 
-    private String upload(MessageRef content) throws IOException {
-        String name = UUID.randomUUID().toString();
+    /** Sends the body of the batch's only line to that line's shard. Returns the arguments that refer to it. */
+    private Map<String, Object> upload(MessageRef content) throws IOException {
+        Map<String, Object> upload = Json.of("upload", UUID.randomUUID().toString());
+        Object shard =
+                send(Map.of(), "lines", batch.toString(UTF_8), "dryRun", true).get(ShardFields.SHARD);
+        if (shard != null) upload.put(ShardFields.SHARD, shard);
         ByteReader body =
                 new ByteReader().reset(content.buffer(), MessageLayout.bodyAt(content.buffer(), 0), content.size());
         for (int offset = 0; body.remaining() > 0; offset += Protocol.PART_BYTES) {
-            send(Map.of(
-                    "upload",
-                    name,
-                    "offset",
-                    offset,
-                    "base64",
-                    body.getBytes(Math.min(body.remaining(), Protocol.PART_BYTES))));
+            send(upload, "offset", offset, "base64", body.getBytes(Math.min(body.remaining(), Protocol.PART_BYTES)));
         }
-        return name;
+        return upload;
     }
 
-    private void flush(String upload) throws IOException {
+    private void flush(Map<String, Object> upload) throws IOException {
         if (batchLines.isEmpty()) return;
-        Map<String, Object> result = send(Map.of("lines", batch.toString(UTF_8), "upload", upload));
+        Map<String, Object> result = send(upload, "lines", batch.toString(UTF_8));
         int accepted = (int) number(result, "imported");
         imported += accepted;
         if (accepted < batchLines.size()) {
@@ -168,11 +167,13 @@ public final class FileImport {
     }
 
     /** Never retries, since a batch without an answer may have been stored. */
-    private Map<String, Object> send(Map<String, Object> arguments) throws IOException {
+    private Map<String, Object> send(Map<String, Object> upload, Object... namesAndValues) throws IOException {
+        Map<String, Object> arguments = Json.of(namesAndValues);
+        arguments.putAll(upload);
         try {
             return client.call(OPERATION, arguments);
         } catch (IOException | AdminException e) {
-            String inDoubt = arguments.containsKey("lines")
+            String inDoubt = arguments.containsKey("lines") && !arguments.containsKey("dryRun")
                     ? "Lines " + batchLines.get(0) + " to " + batchLines.get(batchLines.size() - 1)
                             + " may or may not have been imported. "
                     : "";

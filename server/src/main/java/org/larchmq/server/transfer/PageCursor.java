@@ -8,11 +8,13 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 
 /** Iterates over a paged operation, holding one page. */
@@ -62,6 +64,8 @@ public final class PageCursor {
         while (!page.hasNext()) {
             if ("".equals(arguments.get("after"))) return null;
             Map<String, Object> answer = client.call(operation, arguments);
+            Optional<String> missing = ShardFields.describeMissing(answer);
+            if (missing.isPresent()) throw new IOException("the result would be incomplete: " + missing.get());
             page = Json.objects(answer.get("items")).iterator();
             arguments.put("after", answer.getOrDefault("next", ""));
         }

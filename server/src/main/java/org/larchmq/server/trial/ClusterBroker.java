@@ -52,6 +52,13 @@ final class ClusterBroker {
         return broker;
     }
 
+    /** Starts one with options of its own; {@link #awaitReady} has to follow. */
+    static ClusterBroker launch(Sandbox sandbox, String name, String... options) {
+        ClusterBroker broker = new ClusterBroker(sandbox, name, SMALL);
+        broker.start(sandbox, "0", "0", options);
+        return broker;
+    }
+
     private void start(Sandbox sandbox, String port, String clusterPort, String... how) {
         List<String> options = new ArrayList<>(List.of("--cluster", "quickstart", "--port", port));
         options.addAll(List.of("--set", "cluster.port=" + clusterPort));

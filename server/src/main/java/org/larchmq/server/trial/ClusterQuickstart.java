@@ -106,7 +106,7 @@ public final class ClusterQuickstart {
     }
 
     /** Waits until one of them leads. */
-    private static ClusterBroker leader(List<ClusterBroker> brokers) throws InterruptedException {
+    static ClusterBroker leader(List<ClusterBroker> brokers) throws InterruptedException {
         String address = ClusterBroker.awaitLeader(brokers.get(0), brokers);
         return brokers.stream()
                 .filter(broker -> broker.address().equals(address))

@@ -145,6 +145,7 @@ class ContractTest {
             transfer();
             access();
             cluster();
+            shards();
             clients();
         }
         assertThat(called)
@@ -250,6 +251,19 @@ class ContractTest {
             assertThat(response.statusCode()).as(path).isEqualTo(409);
             assertThat(response.body()).contains("standalone");
             called.add(path);
+        }
+    }
+
+    /** A standalone broker has nothing to change; ShardedOperationsTest checks the contract on a cluster. */
+    private void shards() {
+        assertThat(first("shard/list")).containsEntry("shard", "main").containsEntry("state", "serving");
+        assertThat(ok("placement/list")).containsEntry("items", List.of());
+        assertThat(ok("placement/show", "pattern", "orders")).containsEntry("owners", List.of("main"));
+        for (String path : contract.paths()) {
+            if (!path.matches(".*/(shard|placement)/.*") || !called.add(path)) continue;
+            Map<String, Object> arguments = Json.of("name", "b", "pattern", "orders", "shards", "b");
+            arguments.keySet().retainAll(contract.parameters(path).keySet());
+            assertThat(contract.call(path, arguments).statusCode()).as(path).isIn(400, 409);
         }
     }
 

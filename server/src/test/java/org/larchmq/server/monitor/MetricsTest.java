@@ -157,7 +157,8 @@ class MetricsTest {
                 Optional.of(new Inspection.Vitals(10, 10, 0, 0, Map.of(), 0, 0, Map.of("larch", 10))),
                 Optional.of(figures),
                 Optional.of(StatusCodec.decode("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step")),
-                Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")));
+                Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")),
+                Optional.empty());
         assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
                 .allMatch(check ->
                         check.status() != Check.Status.OK && !check.remedy().isEmpty())
@@ -184,6 +185,7 @@ class MetricsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(StatusCodec.decode(status)),
+                Optional.empty(),
                 Optional.empty());
         assertThat(new String(Metrics.ofBroker(reading, List.of()), UTF_8))
                 .contains("\nlarchmq_replicas_missing " + missing + ".0");

@@ -53,6 +53,9 @@ class OperationMatrixTest {
             admin    |              | reload, logs level, audit, user list, user set, user remove, role list, role add, role remove
             admin    |              | permission list, permission grant, permission revoke, permission test
             admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade
+            viewer   |              | shard list, placement list, placement show
+            admin    |              | shard drain, shard remove, shard replace, placement set, placement unset
+            admin    |              | placement cancel, placement release, placement prune
             """;
 
     private static final Map<String, String> VALUES = Map.of(
@@ -149,6 +152,7 @@ class OperationMatrixTest {
         if (operation.name().equals("seek")) line = line.replace(" beginning", " --to beginning");
         if (operation.name().matches("message (find|trace)"))
             line = line.replace(" x --context", " --destination x --context");
+        if (operation.name().equals("placement set")) line = line.replace(" x --context", " --shards x --context");
         if (operation.name().equals("user set")) line += " --limit connections=1";
         AdministeredBroker.Ran ran = AdministeredBroker.run(line.split(" +"));
         String what = line + ": " + ran;

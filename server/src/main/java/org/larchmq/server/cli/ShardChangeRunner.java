@@ -1,0 +1,95 @@
+package org.larchmq.server.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.operation.Parameter;
+
+/** Runs a change of shards or placement, and reports its progress on standard error until it is complete. */
+@NullMarked
+record ShardChangeRunner(Exchange exchange) {
+    private static final Set<AdminError> LEADER_CHANGE =
+            Set.of(AdminError.NOT_LEADER, AdminError.NOT_READY, AdminError.NO_ANSWER);
+
+    static boolean mayTakeLong(Operation operation) {
+        return Set.of("shard drain", "placement set", "placement unset").contains(operation.name());
+    }
+
+    int run(Operation operation, Map<String, Object> arguments, boolean asks, boolean waits) throws IOException {
+        PrintWriter out = exchange.command().getOut();
+        if (asks) {
+            Map<String, Object> dryRun = new HashMap<>(arguments);
+            dryRun.put(Parameter.DRY_RUN.name(), true);
+            print(
+                    exchange.client().call(operation.name(), dryRun),
+                    exchange.command().getErr());
+            Prompts.confirm();
+        }
+        Map<String, Object> result = exchange.client().call(operation.name(), arguments);
+        if (exchange.output().isForPeople()) print(result, out);
+        if (waits && mayTakeLong(operation) && !list(result, "changing").isEmpty()) {
+            progress("The change continues if you press Ctrl-C; 'larchmq placement show' has its progress");
+            StringJoiner summary = new StringJoiner("; ");
+            for (Object pattern : list(result, "changing")) summary.add(follow(pattern));
+            result = Json.of("summary", summary.toString(), "done", true, "details", List.of(), "changing", List.of());
+            if (exchange.output().isForPeople()) print(result, out);
+        }
+        if (!exchange.output().isForPeople()) exchange.output().print(out, result);
+        return ExitCodes.OK;
+    }
+
+    /** Returns where the pattern's destinations are in the end. */
+    private String follow(Object pattern) throws IOException {
+        List<?> shown = List.of();
+        List<?> target = List.of();
+        while (true) {
+            List<?> causes;
+            try {
+                Map<String, Object> details = exchange.client().call("placement show", Map.of("pattern", pattern));
+                Map<String, Object> rule = Json.object(details.get("rule"));
+                if (target.isEmpty()) target = list(rule, "shards");
+                if (Json.word(PlacementRule.Phase.STABLE).equals(rule.get("phase"))) {
+                    String state = "'" + pattern + "' is on "
+                            + list(rule, "shards").stream()
+                                    .map(Object::toString)
+                                    .collect(Collectors.joining(", "));
+                    if (target.equals(list(rule, "shards"))) return state;
+                    throw new CommandException(ExitCodes.CONFLICT, "the change was cancelled, and " + state);
+                }
+                causes = list(details, "waitingFor");
+            } catch (AdminException e) {
+                if (!LEADER_CHANGE.contains(e.error())) throw e;
+                causes = List.of(e.problem().message());
+            }
+            for (Object cause : causes) if (!shown.contains(cause)) progress("  " + cause);
+            shown = causes;
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        }
+    }
+
+    private void progress(String line) {
+        exchange.command().getErr().println(Tables.printable(line));
+    }
+
+    private static void print(Map<String, Object> result, PrintWriter to) {
+        to.println(Tables.printable(String.valueOf(result.get("summary"))));
+        for (Object detail : list(result, "details")) to.println(Tables.printable("  " + detail));
+    }
+
+    private static List<?> list(Map<String, Object> answer, String name) {
+        return (List<?>) answer.getOrDefault(name, List.of());
+    }
+}

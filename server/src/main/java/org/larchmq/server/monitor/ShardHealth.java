@@ -1,0 +1,115 @@
+package org.larchmq.server.monitor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.sharding.ShardStatus;
+import org.larchmq.routing.PlacementRule;
+
+/**
+ * What one broker knows about a cluster with several shards, without asking another broker.
+ *
+ * @param name the broker's own shard
+ * @param pending empty unless the broker leads it
+ */
+@NullMarked
+public record ShardHealth(String name, List<ShardStatus> shards, Optional<Pending> pending) {
+    /** A leader change leaves transactions in doubt for less than this. */
+    private static final long IN_DOUBT_WARNING_SECONDS = 30;
+
+    /** Work that waits for other shards. */
+    public record Pending(List<String> changingRules, int heldPartitions, int inDoubt, long oldestInDoubtSeconds) {}
+
+    /** Empty with one shard. */
+    static Optional<ShardHealth> read(Inspection broker) {
+        List<ShardStatus> shards = Node.await(broker.shards());
+        if (shards.size() < 2) return Optional.empty();
+        return Optional.of(new ShardHealth(
+                broker.shardName(),
+                shards,
+                broker.administrator()
+                        .map(leader -> Node.await(
+                                leader.submit(shard -> CompletableFuture.completedFuture(pendingOn(shard)))))));
+    }
+
+    private static Pending pendingOn(Administrator shard) {
+        List<TransactionView> inDoubt = shard.transactionsInDoubt();
+        return new Pending(
+                shard.placement().routes().rules().stream()
+                        .filter(PlacementRule::isChanging)
+                        .map(PlacementRule::pattern)
+                        .toList(),
+                shard.placement().heldPartitions(),
+                inDoubt.size(),
+                inDoubt.stream().mapToLong(TransactionView::ageSeconds).max().orElse(0));
+    }
+
+    /** The metadata versions that a shard lacks; 0 if it has reported none. */
+    public static long metadataLag(ShardStatus shard, List<ShardStatus> all) {
+        long newest = all.stream().mapToLong(ShardStatus::metadataVersion).max().orElse(0);
+        return shard.metadataVersion() < 0 ? 0 : newest - shard.metadataVersion();
+    }
+
+    long metadataLag() {
+        return shards.stream()
+                .filter(each -> each.shard().name().equals(name))
+                .mapToLong(own -> metadataLag(own, shards))
+                .sum();
+    }
+
+    long unreachable() {
+        return shards.stream().filter(each -> each.leader().isEmpty()).count();
+    }
+
+    /** Completes "the shard"; empty if it has none. */
+    public static String problem(ShardStatus shard) {
+        if (shard.awaitsReplacement())
+            return "was restored, and waits for 'larchmq shard replace "
+                    + shard.shard().name() + "'";
+        if (shard.leader().isEmpty()) return "has no reachable leader";
+        return shard.differingSettings().isEmpty()
+                ? ""
+                : "differs from main in " + String.join(", ", shard.differingSettings());
+    }
+
+    /** None is critical: a probe must not take this broker out of service for another shard's failure. */
+    List<Check> checks() {
+        if (pending.isEmpty()) return List.of();
+        Pending work = pending.get();
+        List<String> problems = new ArrayList<>();
+        for (ShardStatus each : shards)
+            if (!problem(each).isEmpty()) problems.add("'" + each.shard().name() + "' " + problem(each));
+        if (metadataLag() > 0) problems.add("'" + name + "' lacks " + Words.count(metadataLag(), "metadata version"));
+        boolean isChanging = !work.changingRules().isEmpty();
+        return List.of(
+                Check.of(
+                        Check.Name.SHARDS,
+                        !problems.isEmpty(),
+                        false,
+                        problems.isEmpty()
+                                ? "All " + shards.size() + " shards have a leader"
+                                : String.join("; ", problems),
+                        "See 'larchmq shard list'"),
+                Check.of(
+                        Check.Name.PLACEMENT,
+                        isChanging,
+                        false,
+                        isChanging
+                                ? "The placement of " + String.join(", ", work.changingRules())
+                                        + " is changing, and holds back "
+                                        + Words.count(work.heldPartitions(), "partition") + " here"
+                                : "No placement is changing",
+                        "See what it waits for with 'larchmq placement show'"),
+                Check.of(
+                        Check.Name.TRANSACTIONS,
+                        work.oldestInDoubtSeconds() > IN_DOUBT_WARNING_SECONDS,
+                        false,
+                        "In doubt: " + Words.count(work.inDoubt(), "cross-shard transaction"),
+                        "Start the coordinating shard; see 'larchmq transactions list'"));
+    }
+}

@@ -1,0 +1,104 @@
+package org.larchmq.server.operation;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.routing.Routes;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+
+/** Makes a change on several shards. It is not atomic, so a destructive one is first tried on all of them as a dry run. */
+@NullMarked
+final class ShardedChanges {
+    private ShardedChanges() {}
+
+    static Map<String, Object> onEveryHolder(ShardCall shards) {
+        Call call = shards.call();
+        Collection<String> holders = shards.holders();
+        if (call.operation().name().equals("schedule cancel")
+                && call.arguments().containsKey("id"))
+            return shards.askHolders().any();
+        if (call.arguments().get("target") instanceof String target) prepareTarget(shards, Address.parse(target));
+        if (holders.size() > 1 && call.operation().effect() == Operation.Effect.DESTROYS) {
+            if (call.arguments().get("to") instanceof String position && position.startsWith("ID:")) {
+                throw AdminError.BAD_REQUEST.because(
+                        "a message id is a position in one partition only",
+                        "seek all partitions to the time that 'larchmq message find' shows, or one with --shard");
+            }
+            ShardAnswers dryRun = shards.ask(holders, shard -> Map.of(Parameter.DRY_RUN.name(), true))
+                    .requireAll();
+            Map<String, Object> expected = combine(dryRun);
+            if (call.isDryRun()) return expected;
+            holders = dryRun.results().keySet();
+        }
+        ShardAnswers answers = shards.ask(holders, shard -> Map.of());
+        try {
+            return combine(answers.requireAll());
+        } catch (AdminException e) {
+            if (answers.results().isEmpty()) throw e;
+            throw e.error()
+                    .because(
+                            "only part of the change was made: " + summary(answers) + "; "
+                                    + e.problem().message(),
+                            e.problem().remedy() + "; repeat it with --shard for the rest");
+        }
+    }
+
+    /** A shard that lacks the target says "not found", which must not be taken for an empty partition of the source. */
+    private static void prepareTarget(ShardCall shards, Address target) {
+        List<String> readers = shards.routes().readers(target.kind(), target.name());
+        Address source = shards.call().get(ReplayOperations.SOURCE);
+        Set<String> sources =
+                ShardedSends.partitions(shards, source).requireAll().results().keySet();
+        List<String> others =
+                sources.stream().filter(shard -> !readers.contains(shard)).toList();
+        if (!others.isEmpty()) {
+            throw AdminError.CONFLICT.because(
+                    source + " is on shard " + String.join(", ", others) + ", but " + target
+                            + " is not, and stored messages stay on their shard",
+                    "choose a target on the same shards, name one shard with --shard, or use 'larchmq export' and 'larchmq import'");
+        }
+        ShardedSends.createPartitions(shards, target, sources);
+    }
+
+    private static Map<String, Object> combine(ShardAnswers answers) {
+        if (answers.results().size() <= 1) return answers.any();
+        Collection<Map<String, Object>> parts = answers.results().values();
+        Map<String, Object> outcome =
+                Json.of("summary", summary(answers), "count", Totals.sum(parts, "count"), "sample", sample(parts));
+        List<Object> jobs = parts.stream()
+                .map(part -> part.get("job"))
+                .filter(Objects::nonNull)
+                .toList();
+        if (!jobs.isEmpty()) outcome.putAll(Json.of("job", jobs.get(0), "jobs", jobs));
+        return outcome;
+    }
+
+    static Map<String, Object> ofSubscription(ShardCall shards) {
+        Map<String, Object> outcome = shards.ask(Routes.MAIN, Map.of());
+        if (!shards.call().isDryRun()) return outcome;
+        Map<String, Map<String, Object>> parts = shards.askHolders().results();
+        parts.forEach((shard, part) -> ShardFields.label(part, shard));
+        outcome.put("sample", sample(parts.values()));
+        return outcome;
+    }
+
+    private static List<Map<String, Object>> sample(Collection<Map<String, Object>> outcomes) {
+        return outcomes.stream()
+                .flatMap(part -> Json.objects(part.get("sample")).stream())
+                .limit(Samples.MOST)
+                .toList();
+    }
+
+    private static String summary(ShardAnswers answers) {
+        return answers.results().entrySet().stream()
+                .map(part -> part.getValue().get("summary") + " (shard " + part.getKey() + ")")
+                .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,106 @@
+package org.larchmq.server.operation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.Trail;
+import org.larchmq.routing.Routes;
+import org.larchmq.routing.Slots;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+
+/** Routes the messages that administrators send or import to the shards that own them. */
+@NullMarked
+final class ShardedSends {
+    /** Completes destinations that exist already, which needs no permission of the caller. */
+    private static final Caller BROKER = new Caller(Caller.OWNER, "", "placement", false);
+
+    private ShardedSends() {}
+
+    static Map<String, Object> send(ShardCall shards) {
+        Address to = shards.call().get(Parameter.DESTINATION);
+        String owner = owner(shards.routes(), to.name(), MessageOperations.message(shards.call()));
+        try {
+            return shards.ask(owner, Map.of());
+        } catch (AdminException e) {
+            if (e.error() != AdminError.NOT_FOUND) throw e;
+            createPartitions(shards, to, Set.of(owner));
+            return shards.ask(owner, Map.of());
+        }
+    }
+
+    static ShardAnswers partitions(ShardCall shards, Address address) {
+        return shards.other("destination show", Map.of("destination", address.toString()), BROKER)
+                .askHolders();
+    }
+
+    /** Creates the missing partitions of a destination that exists on some shard. */
+    static void createPartitions(ShardCall shards, Address address, Set<String> needed) {
+        ShardAnswers existing = partitions(shards, address);
+        existing.any();
+        List<String> absent = needed.stream()
+                .filter(shard -> !existing.results().containsKey(shard))
+                .toList();
+        shards.other("destination create", Map.of("destination", address.toString()), BROKER)
+                .ask(absent, shard -> Map.of())
+                .requireAll();
+    }
+
+    /** Stores each run of lines with the same owner in turn, so that what is imported is always a prefix of the batch. */
+    static Map<String, Object> importBatch(ShardCall shards) {
+        String text = shards.call().get(TransferOperations.LINES);
+        if (!shards.call().get(TransferOperations.UPLOAD).isEmpty()) return shards.ask(Routes.MAIN, Map.of());
+        List<String> owners = TransferOperations.parse(text, false).stream()
+                .map(message -> owner(shards.routes(), message))
+                .toList();
+        if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        Map<String, Object> result = new HashMap<>();
+        for (int start = 0, end = 0; start < lines.size(); start = end) {
+            while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;
+            try {
+                result = shards.ask(owners.get(start), Map.of("lines", String.join("\n", lines.subList(start, end))));
+            } catch (AdminException e) {
+                if (start == 0 || e.error() != AdminError.NOT_LEADER) throw e;
+                result.put("rejection", e.getMessage()); // the shard has not taken the call
+                break;
+            }
+            long imported = start + Totals.number(result, "imported");
+            result.put("imported", imported);
+            if (imported < end) break;
+        }
+        return result;
+    }
+
+    /** A dead letter goes to the shard of its origin, where it can be redriven. */
+    private static String owner(Routes routes, ImportedMessage message) {
+        Trail trail = message.trail();
+        String name =
+                trail != null && !message.isTopic() && routes.localQueues().contains(message.name())
+                        ? trail.originName()
+                        : message.name();
+        return owner(routes, name, message.content());
+    }
+
+    /** As in the client, messages with neither a group nor a deduplication id share one slot, so that they stay in order. */
+    private static String owner(Routes routes, String name, MessageRef message) {
+        String group = new GroupId().read(message.buffer(), 0);
+        byte[] deduplicationId = new DeduplicationId().read(message);
+        if (group == null && deduplicationId != null) group = new String(deduplicationId, UTF_8);
+        String owner = routes.route(name).owner(Slots.of(group == null ? name : group));
+        if (owner != null) return owner;
+        throw AdminError.NOT_READY.because(
+                "'" + name + "' is moving to another shard",
+                "try again in a moment; 'larchmq placement show' has the progress");
+    }
+}

@@ -1,0 +1,381 @@
+package org.larchmq.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.JMSConsumer;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.jms.extension.LarchMessages;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.Shop;
+import org.larchmq.server.cli.ExitCodes;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.operation.Operation;
+import org.larchmq.server.process.AdminClient;
+
+/** Administers three shards through a follower of main and the leader of b. Answers are checked against the OpenAPI document. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ShardedOperationsTest {
+    private static final List<String> ALL = List.of("main", "b", "c");
+    private static final int MESSAGES = 24;
+
+    private Path directory;
+    private AdministeredBroker main, follower, b, c;
+    private Contract contract;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        main = AdministeredBroker.leader(directory.resolve("main"));
+        follower = main.follower(directory.resolve("follower"));
+        b = main.shard("b", directory.resolve("b"));
+        c = main.shard("c", directory.resolve("c"));
+        contract = new Contract(follower);
+        awaitServing();
+        run("placement set keyed.> --shards main,b,c --by key");
+        run("placement set named.> --shards main,b,c --by name");
+        run("placement set billing.> --shards b");
+    }
+
+    @AfterAll
+    void stop() {
+        Stream.of(c, b, follower, main).filter(Objects::nonNull).parallel().forEach(AdministeredBroker::close);
+    }
+
+    private void awaitServing() {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            for (AdministeredBroker asked : List.of(main, b))
+                assertThat(asked.items("shard list"))
+                        .extracting("state")
+                        .containsExactly("serving", "serving", "serving");
+        });
+    }
+
+    private Map<String, Object> call(String path, Object... arguments) {
+        HttpResponse<String> response = contract.call(Operation.API + path, Json.of(arguments));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return Json.readObject(response.body().getBytes(UTF_8));
+    }
+
+    private List<Map<String, Object>> items(String path, Object... arguments) {
+        return Json.objects(call(path, arguments).get("items"));
+    }
+
+    private List<Map<String, Object>> allPages(String path, int limit, Object... arguments) {
+        List<Map<String, Object>> all = new ArrayList<>();
+        Object after = "";
+        do {
+            Map<String, Object> page = call(
+                    path,
+                    Stream.concat(Stream.of(arguments), Stream.of("limit", limit, "after", after))
+                            .toArray());
+            assertThat(Json.objects(page.get("items"))).hasSizeLessThanOrEqualTo(limit);
+            all.addAll(Json.objects(page.get("items")));
+            after = page.get("next");
+        } while (!after.equals(""));
+        return all;
+    }
+
+    private String run(String line, Object... more) {
+        return exits(ExitCodes.OK, line, more);
+    }
+
+    private String exits(int exitCode, String line, Object... more) {
+        Ran ran = b.larchmq(
+                Stream.concat(Stream.of(line.split(" ")), Stream.of(more).map(Object::toString))
+                        .toArray(String[]::new));
+        assertThat(ran.exitCode()).as("%s: %s", line, ran).isEqualTo(exitCode);
+        return ran.out() + ran.err();
+    }
+
+    private static String line(String queue, int number, Object... more) {
+        Map<String, Object> line = Json.of(
+                "destination",
+                queue,
+                "body",
+                "m" + number,
+                "properties",
+                Map.of("JMSXGroupID", "g" + number, "JMS_LARCH_KEYS", queue));
+        line.putAll(Json.of(more));
+        return Json.text(line);
+    }
+
+    private void store(IntFunction<String> lines) {
+        assertThat(call(
+                        "message/import",
+                        "lines",
+                        IntStream.range(0, MESSAGES).mapToObj(lines).collect(Collectors.joining("\n"))))
+                .containsEntry("rejection", "")
+                .containsEntry("imported", (long) MESSAGES);
+    }
+
+    private void fill(String queue) {
+        store(number -> line(queue, number));
+    }
+
+    @Test
+    void listsHaveEachDestinationOnceWithItsTotalsAtAnyPageSize() {
+        fill("keyed.listed");
+        store(number -> line("named.listed" + number % 8, number));
+        for (int limit : List.of(1, 4, 100)) {
+            for (String sort : List.of("name", "unsettled")) {
+                List<Map<String, Object>> rows = allPages("destination/list", limit, "search", "listed", "sort", sort);
+                assertThat(rows)
+                        .extracting("destination")
+                        .hasSize(9)
+                        .doesNotHaveDuplicates()
+                        .isSorted();
+                assertThat(rows.get(0))
+                        .containsEntry("unsettled", (long) MESSAGES)
+                        .containsEntry("shards", ALL);
+            }
+        }
+        assertThat(Json.objects(
+                        call("destination/show", "destination", "keyed.listed").get("partitions")))
+                .extracting("shard")
+                .isEqualTo(ALL);
+        assertThat(call("overview")).containsEntry("shards", ALL);
+        assertThat(call("status", "shard", "c")).containsEntry("listening", "tcp://127.0.0.1:" + c.port());
+        call("history", "destination", "keyed.listed");
+        assertThat(exits(ExitCodes.NOT_FOUND, "status --shard x")).contains("main, b, c");
+        exits(ExitCodes.NOT_FOUND, "message browse keyed.misspelt");
+    }
+
+    @Test
+    void placesAndJobsLeadBackToTheirShard() throws IOException {
+        fill("keyed.jobs");
+        List<Map<String, Object>> messages = allPages("message/browse", 5, "queue", "keyed.jobs");
+        assertThat(messages).extracting("place").hasSize(MESSAGES).doesNotHaveDuplicates();
+        Map<String, Object> last = messages.get(MESSAGES - 1);
+        assertThat(items("message/browse", "queue", "keyed.jobs", "last", true, "limit", 1))
+                .containsExactly(last);
+        assertThat(call("message/show", "queue", "keyed.jobs", "place", last.get("place")))
+                .containsEntry("text", last.get("preview"));
+        run("message delete keyed.jobs --yes --place", last.get("place"));
+
+        run("destination create billing.archive");
+        assertThat(exits(ExitCodes.CONFLICT, "message move keyed.jobs billing.archive --yes"))
+                .contains("main, c");
+        assertThat(b.unsettled("keyed.jobs")).isEqualTo(MESSAGES - 1);
+        run("destination create keyed.archive --shard b");
+        assertThat(run("message move keyed.jobs keyed.archive --yes --rate 20"))
+                .contains("on shard main", "on shard c");
+        assertThat(b.unsettled("keyed.archive")).isEqualTo(MESSAGES - 1);
+        assertThat(Json.objects(
+                        call("destination/purge", "queue", "keyed.archive").get("jobs")))
+                .extracting("shard")
+                .isEqualTo(ALL);
+        assertThat(items("job/list")).extracting("shard").containsAll(ALL);
+        run("destination delete keyed.jobs --yes");
+        assertThat(items("destination/list", "search", "keyed.jobs")).isEmpty();
+    }
+
+    @Test
+    void scheduledMessagesAreListedEarliestFirstAndFoundById() {
+        store(number -> line("keyed.later", number, "deliveryTime", (2200 - number) + "-01-01T00:00:00Z"));
+        List<Map<String, Object>> scheduled = allPages("schedule/list", 5, "destination", "keyed.later");
+        assertThat(scheduled)
+                .extracting("due")
+                .hasSize(MESSAGES)
+                .doesNotHaveDuplicates()
+                .isSorted();
+        Object id = items("schedule/list", "destination", "keyed.later", "shard", "c")
+                .get(0)
+                .get("id");
+        assertThat(call("schedule/show", "queue", "keyed.later", "id", id)).containsEntry("shard", "c");
+        call("schedule/move", "id", id, "due", "2099-01-01T00:00:00Z");
+        assertThat(call("schedule/cancel", "id", id)).containsEntry("count", 1L);
+        run("schedule cancel --destination keyed.later --yes");
+        assertThat(items("schedule/list", "destination", "keyed.later")).isEmpty();
+    }
+
+    @Test
+    void findTraceSeekAndSqlCoverAllPartitions() throws IOException {
+        run("destination set keyed.kept retention.time 1h");
+        run("destination set keyed.kept trace on");
+        fill("keyed.kept");
+        assertThat(allPages("message/find", 10, "key", "keyed.kept"))
+                .extracting("id")
+                .hasSize(MESSAGES)
+                .doesNotHaveDuplicates();
+        assertThat(items("message/trace", "id", "keyed.kept"))
+                .extracting("shard")
+                .containsAll(ALL);
+        assertThat(items("destination/retention", "destination", "keyed.kept"))
+                .extracting("messages")
+                .containsExactly((long) MESSAGES);
+        run("destination purge keyed.kept --yes");
+        assertThat(call("seek", "destination", "keyed.kept", "to", "beginning"))
+                .containsEntry("count", (long) MESSAGES);
+        assertThat(run("sql", "SELECT COUNT(*) FROM messages WHERE destination = 'queue://keyed.kept'"))
+                .contains(" " + MESSAGES);
+    }
+
+    @Test
+    void exportAndImportMoveMessagesOfAnySizeBetweenShards() throws IOException {
+        fill("keyed.source");
+        String large = "x".repeat(700_000);
+        Path file = directory.resolve("export.jsonl");
+        run("export keyed.source --file", file);
+        Files.writeString(file, line("keyed.source", 0, "body", large), StandardOpenOption.APPEND);
+        run("import --to billing.copy", file);
+        Files.delete(file);
+        run("export billing.copy --file", file);
+        assertThat(Files.readAllLines(file)).hasSize(MESSAGES + 1).anyMatch(line -> line.contains(large));
+    }
+
+    @Test
+    void usersAndSettingsTakeEffectOnEveryShardBeforeTheCallReturns() throws IOException {
+        run("destination create billing.paused");
+        run("role add clerk");
+        run("permission grant clerk send,manage billing.#");
+        AdminClient clerk = c.addUser("clerk", "clerk");
+        clerk.call("message send", Map.of("destination", "billing.paused", "text", "x"));
+        assertThatThrownBy(() -> clerk.call("message browse", Map.of("queue", "billing.paused")))
+                .hasMessageContaining("may not call");
+        for (boolean paused : List.of(true, false)) {
+            clerk.call(paused ? "destination pause" : "destination resume", Map.of("destination", "billing.paused"));
+            assertThat(items("destination/list", "search", "billing.paused").get(0))
+                    .containsEntry("paused", paused)
+                    .containsEntry("unsettled", 1L);
+        }
+        exits(ExitCodes.NOT_FOUND, "destination pause billing.misspelt");
+        assertThat(b.items("audit", "search", "message.send"))
+                .extracting("user")
+                .contains("clerk");
+    }
+
+    @Test
+    void deadLettersAreGroupedAndRedrivenOnTheirShards() throws Exception {
+        fill("keyed.failing");
+        try (Shop shop = new Shop(main.port())) {
+            JMSConsumer consumer = shop.context.createConsumer(shop.context.createQueue("keyed.failing"));
+            for (int i = 0; i < MESSAGES; i++)
+                LarchMessages.onReturn(consumer.receive(60_000)).deadLetter("no stock");
+            shop.context.rollback();
+            Map<String, Object> row =
+                    items("consumer/list", "destination", "keyed.failing").get(2);
+            assertThat(Json.objects(call("connection/show", "id", row.get("connection"), "shard", row.get("shard"))
+                            .get("consumers")))
+                    .hasSize(1);
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(Json.objects(call("message/dead").get("groups")))
+                                .extracting("messages")
+                                .containsExactly((long) MESSAGES));
+        Path file = directory.resolve("dead.jsonl");
+        run("export DLQ --file", file);
+        run("destination purge DLQ --yes");
+        run("import", file);
+        run("message redrive DLQ --yes");
+        assertThat(b.unsettled("keyed.failing")).isEqualTo(MESSAGES);
+    }
+
+    @Test
+    void subscriptionsBranchesAndGroupsAreManagedWhereverTheyAre() throws Exception {
+        try (Shop shop = new Shop(c.port())) {
+            shop.subscribe("keyed.prices", "wide");
+            shop.subscribe("billing.prices", "narrow");
+            fill("topic://keyed.prices");
+            assertThat(allPages("subscription/list", 1)).extracting("lag").containsExactly(MESSAGES + 1L, 1L);
+            Map<String, Object> dryRun = call("subscription/delete", "name", "narrow", "dryRun", true);
+            assertThat(dryRun).containsEntry("count", 1L);
+            assertThat(Json.objects(dryRun.get("sample"))).hasSize(1);
+            assertThat(call("subscription/delete", "name", "wide")).containsEntry("count", MESSAGES + 1L);
+            run("subscription delete narrow --yes");
+            assertThat(items("subscription/list")).isEmpty();
+
+            String branch = shop.prepare("billing.payments", 1);
+            assertThat(items("transactions/list")).extracting("shard").containsExactly("b");
+            run("transactions commit --yes", branch);
+            run("transactions forget --yes", branch);
+            assertThat(b.unsettled("billing.payments")).isEqualTo(1);
+
+            shop.failKey("keyed.steps", "a");
+            assertThat(items("keys/list", "queue", "keyed.steps"))
+                    .extracting("name")
+                    .containsExactly("a");
+            run("keys retry keyed.steps a");
+        }
+    }
+
+    @Test
+    void aHeldPartitionIsExplainedUntilItIsReleased() {
+        fill("growing");
+        assertThat(call("placement/set", "pattern", "growing", "shards", "main, b", "by", "key", "dryRun", true))
+                .containsEntry("changing", List.of());
+        assertThat(items("placement/list")).extracting("pattern").doesNotContain("growing");
+        var change = CompletableFuture.supplyAsync(() -> run("placement set growing --shards main,b --by key"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> b.get("/metrics").body().contains("larchmq_partitions_held{shard=\"b\"} 1"));
+        assertThat(call("placement/show", "pattern", "growing").get("waitingFor"))
+                .asString()
+                .contains("main");
+        assertThat(exits(1, "check placement")).contains("growing");
+        run("placement release growing --yes");
+        assertThat(change).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aLostShardIsNamedThenRestoredDrainedAndRemoved() throws Exception {
+        fill("keyed.lost");
+        Path backup = directory.resolve("backup");
+        assertThat(c.larchmq("backup", backup.toString()).out()).contains("shard 'c'");
+        c.close();
+        assertThat(call("destination/list")).containsEntry("missingShards", List.of("c"));
+        assertThat(items("shard/list")).extracting("state").containsExactly("serving", "serving", "unreachable");
+        assertThat(exits(ExitCodes.PARTLY, "destination show keyed.lost")).contains("shard c");
+        assertThat(exits(ExitCodes.PARTLY, "role add late")).contains("shard c");
+        assertThat(exits(2, "check shards")).contains("shard c");
+        for (String command : List.of("message browse keyed.lost", "destination purge keyed.lost --yes", "export"))
+            assertThat(exits(ExitCodes.FAILED, command)).contains("shard c");
+        assertThat(follower.get("/health/checks").statusCode()).isEqualTo(200);
+
+        c = main.prepareShard("c", backup).start();
+        c.get("/health/live");
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run("shard replace c"));
+        awaitServing();
+        assertThat(b.unsettled("keyed.lost")).isEqualTo(MESSAGES);
+
+        for (Map<String, Object> row : items("destination/list", "kind", "queue", "shard", "c"))
+            run("destination purge --yes --shard c", row.get("destination"));
+        run("destination set keyed.lost retention.time 1h");
+        fill("keyed.lost");
+        run("destination purge keyed.lost --yes");
+        run("shard drain c");
+        assertThat(items("shard/list").get(2)).containsEntry("state", "drained");
+        assertThat(exits(ExitCodes.CONFLICT, "shard remove c --yes")).contains("keyed.lost");
+        for (Map<String, Object> row : items("destination/list", "shard", "c"))
+            run("destination delete --yes --shard c", row.get("destination"));
+        run("shard remove c --yes");
+        assertThat(items("shard/list")).extracting("shard").containsExactly("main", "b");
+    }
+}
