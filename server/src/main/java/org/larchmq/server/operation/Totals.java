@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.routing.Routes;
 import org.larchmq.server.json.Json;
 
 /** Adds up the JSON statistics of several shards. Numbers are summed, flags are or-ed and the first text is kept, unless stated here. */
@@ -26,7 +27,10 @@ final class Totals {
         Map<String, Object> total = add(partitions, HIGHEST_OF_PARTITIONS);
         total.put(
                 "shards",
-                partitions.stream().map(each -> each.get(ShardFields.SHARD)).toList());
+                partitions.stream()
+                        .map(each -> String.valueOf(each.get(ShardFields.SHARD)))
+                        .sorted(Comparator.comparing(shard -> shard.equals(Routes.MAIN) ? "" : shard))
+                        .toList());
         return total;
     }
 

@@ -64,8 +64,11 @@ public final class Exporter {
             if (source.containsKey("subscription")) line.put("subscription", source.get("subscription"));
             if (source.containsKey("client")) line.put("clientId", source.get("client"));
             line.putAll(message.fields());
-            if (message.state().containsKey("trail"))
-                line.put("trail", message.state().get("trail"));
+            if (message.state().containsKey("trail")) {
+                Map<String, Object> trail = Json.object(message.state().get("trail"));
+                trail.remove("rootCause"); // derived from the cause, so it is not part of the file format
+                line.put("trail", trail);
+            }
             Json.writeLine(line, to);
             exported++;
         }

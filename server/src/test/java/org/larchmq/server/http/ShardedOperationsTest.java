@@ -338,6 +338,7 @@ class ShardedOperationsTest {
         assertThat(call("placement/show", "pattern", "growing").get("waitingFor"))
                 .asString()
                 .contains("main");
+        run("placement release growing --dry-run");
         assertThat(exits(1, "check placement")).contains("growing");
         run("placement release growing --yes");
         assertThat(change).succeedsWithin(Duration.ofMinutes(1));
@@ -373,8 +374,10 @@ class ShardedOperationsTest {
         run("shard drain c");
         assertThat(items("shard/list").get(2)).containsEntry("state", "drained");
         assertThat(exits(ExitCodes.CONFLICT, "shard remove c --yes")).contains("keyed.lost");
-        for (Map<String, Object> row : items("destination/list", "shard", "c"))
+        for (Map<String, Object> row : items("destination/retention", "shard", "c"))
             run("destination delete --yes --shard c", row.get("destination"));
+        run("shard remove c --dry-run");
+        assertThat(items("shard/list")).hasSize(3);
         run("shard remove c --yes");
         assertThat(items("shard/list")).extracting("shard").containsExactly("main", "b");
     }

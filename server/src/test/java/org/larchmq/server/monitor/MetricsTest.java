@@ -24,6 +24,8 @@ import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Figures;
 import org.larchmq.broker.session.Views.Peak;
 import org.larchmq.broker.session.Views.StoreView;
+import org.larchmq.broker.sharding.ShardInfo;
+import org.larchmq.broker.sharding.ShardStatus;
 import org.larchmq.cluster.status.StatusCodec;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Golden;
@@ -158,7 +160,11 @@ class MetricsTest {
                 Optional.of(figures),
                 Optional.of(StatusCodec.decode("cluster=shop\twanted=3\nbroker=a:1\trole=leader\tstate=in step")),
                 Optional.of(new Reading.Certificate(Instant.MAX, "", "the key does not fit")),
-                Optional.empty());
+                Optional.of(new ShardHealth(
+                        "main",
+                        List.of(new ShardStatus(
+                                new ShardInfo("b", 1, List.of()), Optional.empty(), 1, List.of(), false)),
+                        Optional.of(new ShardHealth.Pending(List.of("orders"), 1, 1, 60)))));
         assertThat(Checks.of(reading, new AdminSettings.Thresholds(10, 10, 10)))
                 .allMatch(check ->
                         check.status() != Check.Status.OK && !check.remedy().isEmpty())

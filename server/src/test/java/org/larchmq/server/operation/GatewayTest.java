@@ -171,6 +171,7 @@ class GatewayTest {
         String before = everything();
         for (Operation each : Operations.all()) {
             if (each.effect() != Operation.Effect.DESTROYS) continue;
+            if (each.scope() == Scope.MAIN) continue; // these need several shards; see ShardedOperationsTest
             Map<String, Object> arguments = Json.of("dryRun", true);
             for (Parameter<?> parameter : each.parameters()) {
                 if (values.containsKey(parameter.name())) arguments.put(parameter.name(), values.get(parameter.name()));
