@@ -19,6 +19,7 @@
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>

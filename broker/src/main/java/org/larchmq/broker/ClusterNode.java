@@ -2,6 +2,7 @@ package org.larchmq.broker;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +13,7 @@ import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Host;
 import org.larchmq.broker.shard.ShardRuntime;
+import org.larchmq.broker.sharding.ShardLeader;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.member.ClusterSettings;
@@ -81,9 +83,10 @@ final class ClusterNode {
                     e);
         }
         clients.checkRenewalsWith(member::checkRenewal);
-        var protocols =
-                new ProtocolServer(endpoint, new TunnelTransport(member, front::leader), clients.protocolListeners());
+        var protocols = new ProtocolServer(
+                endpoint, new TunnelTransport(member, front::leader, this::leaderOf), clients.protocolListeners());
         member.tunnels().serve(protocols::acceptRelayed);
+        member.tunnels().serveShards(protocols::acceptProxy);
         member.begin().get();
         protocols.start();
         if (!directory.hasCurrentFormat()) loop.execute(() -> upgradeFormatWithCluster(directory));
@@ -97,6 +100,12 @@ final class ClusterNode {
         if (isLeaving) return;
         if (member.committedFeatureLevel() >= FeatureLevel.V2) directory.upgradeFormat();
         else loop.executeLater(() -> upgradeFormatWithCluster(directory), 1000);
+    }
+
+    private Optional<ShardLeader> leaderOf(String shard) {
+        return leading == null
+                ? Optional.empty()
+                : leading.shard().sharding().directory().leader(shard);
     }
 
     private void serves(@Nullable ShardRuntime shard) {

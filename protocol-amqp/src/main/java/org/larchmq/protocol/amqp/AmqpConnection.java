@@ -121,7 +121,11 @@ final class AmqpConnection {
         EdgeSession session = edge.openSession(caller, (product + " " + remoteProperty("version")).strip());
         // other clients use one container id for many connections
         if (Capabilities.has(connection.getRemoteDesiredCapabilities(), Capabilities.SOLE_CONNECTION))
-            session.claimClientId(connection.getRemoteContainerId());
+            session.claimClientId(connection.getRemoteContainerId(), () -> accept(session, product));
+        else accept(session, product);
+    }
+
+    private void accept(EdgeSession session, String product) {
         context = new LinkContext(
                 edge,
                 session,
@@ -144,6 +148,7 @@ final class AmqpConnection {
                 Symbol.valueOf("topic-prefix"),
                 Addresses.TOPIC_PREFIX));
         connection.open();
+        long idleMillis = connection.getRemoteIdleTimeout();
         if (idleMillis > 0) scheduleHeartbeat(idleMillis / 2);
     }
 
@@ -230,7 +235,7 @@ final class AmqpConnection {
         EdgeSession session = context().session();
         edge.pauseReads();
         sessions.keySet().forEach(this::endLinks);
-        session.sync(done -> connection.close());
+        session.leave(done -> connection.close());
     }
 
     void closed() {

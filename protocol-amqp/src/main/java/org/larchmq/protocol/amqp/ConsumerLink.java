@@ -216,6 +216,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                 session.whenWritable(resume);
                 return;
             }
+            if (!transfer.body.isReady(resume)) return;
             try {
                 if (unsent == null || !unsent.isReadable()) unsent = nextChunk(transfer.message);
             } catch (ProtocolException corrupt) { // logged; the message stays with this consumer

@@ -37,6 +37,7 @@ import org.larchmq.protocol.edge.RequestFailures;
 import org.larchmq.protocol.edge.Serving;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.TlsGate;
+import org.larchmq.protocol.routing.ProxySettings;
 import org.larchmq.protocol.session.EdgeSession;
 import org.larchmq.protocol.session.MemoryAccount;
 import org.larchmq.protocol.session.SessionHost;
@@ -90,6 +91,7 @@ public final class EdgeConnection implements SessionHost {
     private @Nullable ProtocolHandler handler;
     private @Nullable BrokerDoor door;
     private @Nullable Future<?> handshakeTimeout;
+    private boolean isOverLimit;
 
     EdgeConnection(
             Endpoint endpoint,
@@ -113,14 +115,29 @@ public final class EdgeConnection implements SessionHost {
     void start() {
         channel.pipeline().addLast(socket);
         if (!endpoint.opened(this)) {
-            state = State.CLOSED;
-            endpoint.refusals().report(clientAddress, ErrorCode.LIMIT_REACHED, endpoint.connectionLimitText());
-            channel.close();
+            startOverLimit();
             return;
         }
         handshakeTimeout = schedule(
                 () -> fatal(ErrorCode.PROTOCOL, "the client did not authenticate within network.handshakeTimeout"),
                 endpoint.settings().handshakeTimeoutMillis());
+    }
+
+    /** Runs the handshake, here even on a follower, up to where the protocol can carry an error. */
+    private void startOverLimit() {
+        endpoint.refusals().report(clientAddress, ErrorCode.LIMIT_REACHED, endpoint.connectionLimitText());
+        if (!endpoint.refusalSlots().tryAcquire()) {
+            state = State.CLOSED;
+            channel.close();
+            return;
+        }
+        isOverLimit = true;
+        whenClosed(endpoint.refusalSlots()::release);
+        handshakeTimeout = schedule(this::checkConnectionLimit, LINGER_MILLIS);
+    }
+
+    private void checkConnectionLimit() {
+        if (isOverLimit) throw new ProtocolException(ErrorCode.LIMIT_REACHED, endpoint.connectionLimitText());
     }
 
     // ---- for protocols
@@ -158,6 +175,7 @@ public final class EdgeConnection implements SessionHost {
      * @throws ProtocolException if a limit is reached
      */
     public EdgeSession openSession(Caller who, String product) {
+        checkConnectionLimit();
         if (state != State.SERVING) throw new ProtocolException(ErrorCode.STOPPING, "the connection is closing");
         if (sessions.size() == MAX_SESSIONS)
             throw new ProtocolException(
@@ -174,8 +192,20 @@ public final class EdgeConnection implements SessionHost {
         if (!isLost) cost.closedCleanly();
     }
 
-    /** Cancels the handshake timeout. */
+    /** Completes the handshake for a user whom another broker of the cluster has authenticated. */
+    void authenticatedElsewhere(Caller who) {
+        caller = who;
+        handshakeCompleted();
+    }
+
+    @Override
+    public @Nullable ProxySettings proxySettings() {
+        return relay == null ? null : new ProxySettings(relay, route()::encode);
+    }
+
+    /** Cancels the handshake timeout. Throws LIMIT_REACHED if the connection exceeds network.maxConnections. */
     public void handshakeCompleted() {
+        checkConnectionLimit();
         if (handshakeTimeout != null) handshakeTimeout.cancel(false);
         endpoint.authenticated(this);
     }
@@ -266,6 +296,7 @@ public final class EdgeConnection implements SessionHost {
         input.read(handler);
         for (int i = 0; i < sessions.size(); i++) sessions.get(i).readComplete();
         flush();
+        if (!channel.isActive()) sessions.forEach(EdgeSession::inputEnded);
         if (!channel.isActive() && !input.isPaused()) end(true, null);
     }
 
@@ -279,7 +310,20 @@ public final class EdgeConnection implements SessionHost {
         if (route == null) route = ClientRoute.of(protocol.name(), channel);
         state = State.WAITING;
         input.pause();
-        schedule(() -> endpoint.reception().receive(new Routing()), cost.loginDelayMillis(System.nanoTime()));
+        if (isOverLimit) serve();
+        else schedule(() -> endpoint.reception().receive(new Routing()), cost.loginDelayMillis(System.nanoTime()));
+    }
+
+    private void serve() {
+        state = State.SERVING;
+        handler = protocol.connect(this);
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                failed(cause);
+            }
+        });
+        input.resume();
     }
 
     /** Serves or relays the connection, once the leader is known. */
@@ -294,15 +338,7 @@ public final class EdgeConnection implements SessionHost {
             run(() -> {
                 checkFeatureLevel();
                 door = here.door();
-                state = State.SERVING;
-                handler = protocol.connect(EdgeConnection.this);
-                channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-                    @Override
-                    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                        failed(cause);
-                    }
-                });
-                input.resume();
+                serve();
             });
         }
 
@@ -383,6 +419,7 @@ public final class EdgeConnection implements SessionHost {
         /** Frames that have arrived are still handled: they may be acknowledgements or one-way sends. */
         @Override
         public void channelInactive(ChannelHandlerContext context) {
+            sessions.forEach(EdgeSession::inputEnded);
             if (handler == null || !input.isPaused()) end(true, null);
             else if (isOpen()) tasks.executeLater(() -> end(true, null), LINGER_MILLIS);
             context.fireChannelInactive();
@@ -440,7 +477,8 @@ public final class EdgeConnection implements SessionHost {
 
     /** Like {@link #fatal}, but always logs the reason. */
     void refuse(ErrorCode code, String why) {
-        if (isOpen()) endpoint.refusals().report(clientAddress, code, why.replaceAll("\\p{Cntrl}", " "));
+        if (isOpen() && !isOverLimit)
+            endpoint.refusals().report(clientAddress, code, why.replaceAll("\\p{Cntrl}", " "));
         end(true, new Answer.Refused(code, why));
     }
 
@@ -470,6 +508,7 @@ public final class EdgeConnection implements SessionHost {
     }
 
     private void endSessions(boolean isLost) {
+        if (handler instanceof ProxyHandler proxy) proxy.endSession();
         while (!sessions.isEmpty()) sessions.remove(sessions.size() - 1).end(isLost);
     }
 
@@ -481,7 +520,7 @@ public final class EdgeConnection implements SessionHost {
         cost.ended(input.spentNanos(), System.nanoTime());
         whenClosed(() -> {
             memory.close();
-            endpoint.closed(this);
+            if (!isOverLimit) endpoint.closed(this);
         });
         closeWhenFlushed(channel);
     }
@@ -513,6 +552,7 @@ public final class EdgeConnection implements SessionHost {
 
     @Override
     public void closeIfSilent(long nowNanos, long longestSilenceNanos) {
+        if (handler instanceof ProxyHandler) return; // it has its own heartbeats
         if (state != State.SERVING || input.silentNanos(nowNanos) <= longestSilenceNanos) return;
         LOG.warn("LMQ208 {} missed its heartbeats and is disconnected", this);
         end(

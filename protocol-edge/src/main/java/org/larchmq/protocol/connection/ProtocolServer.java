@@ -35,15 +35,24 @@ public final class ProtocolServer {
 
     /** @throws ProtocolException if the preamble is malformed, or its protocol is not enabled here */
     public ChannelHandler acceptRelayed(Channel channel, boolean isEncrypted, ByteReader preamble) {
-        boolean isLocal =
-                ((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress();
-        ClientRoute route = ClientRoute.decode(preamble, isLocal, isEncrypted);
+        ClientRoute route = routeOf(channel, isEncrypted, preamble);
         for (ProtocolPort port : ports.keySet()) {
             if (port.protocol().name().equals(route.protocol())) return new Acceptor(port.protocol(), route);
         }
         throw new ProtocolException(
                 ErrorCode.UNSUPPORTED,
                 "the leader has no port for the client's protocol; enable the same protocols on all brokers");
+    }
+
+    /** Takes a session from the leader of another shard. The client's protocol need not be enabled here. */
+    public ChannelHandler acceptProxy(Channel channel, boolean isEncrypted, ByteReader preamble) {
+        return new Acceptor(ProxyHandler.PROTOCOL, routeOf(channel, isEncrypted, preamble));
+    }
+
+    private static ClientRoute routeOf(Channel channel, boolean isEncrypted, ByteReader preamble) {
+        boolean isLocal =
+                ((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress();
+        return ClientRoute.decode(preamble, isLocal, isEncrypted);
     }
 
     /** Creates the connection once its channel is active. */

@@ -4,10 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.protocol.routing.ShardTransport;
 
-/** How a follower reaches its leader. Confined to the shard's loop. */
+/** How a follower reaches its leader, and a leader the other shards. Confined to the shard's loop. */
 @NullMarked
-public interface RelayTransport {
+public interface RelayTransport extends ShardTransport {
     /** Whether the cluster's feature level is too low for other protocols. */
     boolean needsUpgrade();
 

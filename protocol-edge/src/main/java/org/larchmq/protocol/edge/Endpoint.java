@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -48,6 +49,7 @@ public final class Endpoint implements AutoCloseable {
     private final Refusals refusals = new Refusals();
     private final LoginDelays loginDelays = new LoginDelays();
     private final AtomicInteger open = new AtomicInteger();
+    private final Semaphore refusalSlots = new Semaphore(16);
     private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
     /** Connections that have not logged in, or have done so without any permission; the oldest first. */
     private final Set<ClientConnection> newcomers = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -223,6 +225,11 @@ public final class Endpoint implements AutoCloseable {
     /** Protects a connection whose user has permissions from being evicted by new ones. */
     public void authenticated(ClientConnection connection) {
         if (connection.hasPermissions()) newcomers.remove(connection);
+    }
+
+    /** Bounds the connections above the limit that are kept until their protocol can tell them so. */
+    public Semaphore refusalSlots() {
+        return refusalSlots;
     }
 
     public String connectionLimitText() {

@@ -19,7 +19,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
-import org.larchmq.broker.session.SessionOutput;
+import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -27,6 +27,9 @@ import org.larchmq.message.Trail;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.edge.Tallies;
 import org.larchmq.protocol.message.MessageReader;
+import org.larchmq.protocol.routing.ProxySettings;
+import org.larchmq.protocol.routing.RouterHost;
+import org.larchmq.protocol.routing.RoutingSession;
 
 /**
  * Separates a protocol from its {@link BrokerSession}. The broker's callbacks only queue events, which run when the commit cycle
@@ -34,7 +37,7 @@ import org.larchmq.protocol.message.MessageReader;
  * nothing.
  */
 @NullMarked
-final class BrokerChannel implements SessionOutput {
+final class BrokerChannel implements RouterHost {
     /** Deliveries that wait for the protocol, over all consumers. */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
@@ -57,6 +60,10 @@ final class BrokerChannel implements SessionOutput {
     private int pauses;
     private long queuedBytes;
     private long stalls;
+
+    /** What the router holds. A connection can outlive its session, so the end of that releases it. */
+    private long bufferedBytes, reservedBytes;
+
     private boolean isStalled;
     private boolean isTouched;
     private boolean isEnded;
@@ -66,7 +73,8 @@ final class BrokerChannel implements SessionOutput {
         this.door = door;
         this.tallies = endpoint.tallies();
         this.sendWindowBytes = endpoint.settings().sendWindowBytes();
-        this.broker = door.open(login, this);
+        ProxySettings proxy = host.proxySettings();
+        this.broker = proxy == null ? door.open(login, this) : new RoutingSession(this, door, login, proxy);
     }
 
     SessionHost host() {
@@ -83,6 +91,12 @@ final class BrokerChannel implements SessionOutput {
 
     Map<Integer, EdgeConsumer> consumers() {
         return consumers;
+    }
+
+    /** The session, if the cluster has several shards. */
+    @Nullable
+    RoutingSession router() {
+        return broker instanceof RoutingSession router && router.isSharded() ? router : null;
     }
 
     boolean isEnded() {
@@ -102,9 +116,19 @@ final class BrokerChannel implements SessionOutput {
             }
             call.accept(broker);
         } catch (RuntimeException e) {
-            isEnded = true;
-            host.failedOnShard(e);
+            if (!(broker instanceof RoutingSession)) failedOnShard(e);
+            // the router reports the shard's failures itself, and its own end only this connection
+            else
+                host.run(() -> {
+                    throw e;
+                });
         }
+    }
+
+    @Override
+    public void failedOnShard(RuntimeException failure) {
+        isEnded = true;
+        host.failedOnShard(failure);
     }
 
     void request(ObjIntConsumer<BrokerSession> request, Consumer<Answer> done) {
@@ -141,6 +165,8 @@ final class BrokerChannel implements SessionOutput {
         submitAcknowledgements();
         isEnded = true;
         events.clear();
+        host.memory().addOutput(-bufferedBytes);
+        host.memory().release(reservedBytes);
         while (pauses > 0) resumeReads();
         try {
             broker.ended();
@@ -151,9 +177,25 @@ final class BrokerChannel implements SessionOutput {
 
     // ---- events
 
-    void later(Runnable event) {
+    @Override
+    public void later(Runnable event) {
+        if (isEnded) return;
         events.add(event);
         touch();
+    }
+
+    @Override
+    public void run(Runnable task) {
+        host.run(task);
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayMillis) {
+        host.schedule(
+                () -> {
+                    if (!isEnded) task.run();
+                },
+                delayMillis);
     }
 
     /** Answers a request that the edge itself has refused. */
@@ -205,6 +247,32 @@ final class BrokerChannel implements SessionOutput {
     /** Grows whenever the broker may have withheld a message for lack of room. */
     long stalls() {
         return stalls;
+    }
+
+    @Override
+    public void stalled() {
+        stalls++;
+    }
+
+    @Override
+    public boolean countBuffered(long bytes) {
+        if (isEnded) return true;
+        bufferedBytes += bytes;
+        host.memory().addOutput(bytes);
+        return host.memory().permitsOutput();
+    }
+
+    @Override
+    public void reserve(long bytes) {
+        host.memory().reserve(bytes);
+        reservedBytes += bytes;
+    }
+
+    @Override
+    public void release(long bytes) {
+        if (isEnded) return;
+        reservedBytes -= bytes;
+        host.memory().release(bytes);
     }
 
     void countQueued(int bytes) {
@@ -276,8 +344,26 @@ final class BrokerChannel implements SessionOutput {
 
     @Override
     public void deliver(int consumerId, long sequence, int deliveryCount, MessageRef message, @Nullable Trail trail) {
+        deliver(
+                consumerId,
+                sequence,
+                deliveryCount,
+                message,
+                trail,
+                message.isLarge() ? door.bodies().open(message) : null);
+    }
+
+    @Override
+    public void deliver(
+            int consumerId,
+            long sequence,
+            int deliveryCount,
+            MessageRef message,
+            @Nullable Trail trail,
+            MessageBodies.@Nullable Body body) {
         EdgeConsumer consumer = consumers.get(consumerId);
-        if (consumer != null) consumer.received(sequence, deliveryCount, message, trail);
+        if (consumer != null) consumer.received(sequence, deliveryCount, message, trail, body);
+        else if (body != null) body.close();
     }
 
     @Override

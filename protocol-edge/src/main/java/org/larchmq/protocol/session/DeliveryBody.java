@@ -15,6 +15,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.message.MessageReader;
+import org.larchmq.protocol.routing.RemoteBody;
 import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.wire.Protocol;
@@ -39,13 +40,12 @@ public final class DeliveryBody implements AutoCloseable {
     private boolean isWaiting;
     private boolean isRetained;
 
-    DeliveryBody(BrokerChannel channel, MessageRef stored, MessageReader message) {
+    DeliveryBody(BrokerChannel channel, MessageRef stored, MessageReader message, MessageBodies.@Nullable Body parts) {
         this.host = channel.host();
         this.message = message;
         this.isCompressed = stored.isCompressed();
-        if (!stored.isLarge()) return;
-        parts = channel.door().bodies().open(stored);
-        host.memory().countOpenBodies(1);
+        this.parts = parts;
+        if (parts != null) host.memory().countOpenBodies(1);
     }
 
     /** Whether the body comes from {@link #nextPart} instead of {@link MessageReader#body}. */
@@ -59,6 +59,14 @@ public final class DeliveryBody implements AutoCloseable {
 
     public boolean hasNextPart() {
         return parts != null && parts.hasNext();
+    }
+
+    /**
+     * Whether the next {@value RemoteBody#READ_AHEAD_BYTES} bytes can be read. If not, they are fetched from their shard, and the
+     * task runs. It is true when the listener is called.
+     */
+    public boolean isReady(Runnable resume) {
+        return !(parts instanceof RemoteBody remote) || remote.isReady(resume);
     }
 
     /**
@@ -92,7 +100,7 @@ public final class DeliveryBody implements AutoCloseable {
     /** Takes a step towards a whole, decompressed body. Returns false if {@code resume} will ask for the next step. */
     boolean load(boolean mayStream, int maxBodyBytes, Runnable resume) {
         if (failure != null) throw failure;
-        if (isWaiting) return false;
+        if (isWaiting || !isReady(resume)) return false;
         if (!isCompressed && (parts == null || mayStream)) return true;
         if (reservedBytes == 0 && !reserve(maxBodyBytes)) {
             isWaiting = true;
@@ -104,7 +112,7 @@ public final class DeliveryBody implements AutoCloseable {
                     MEMORY_RETRY_MILLIS);
             return false;
         }
-        if (parts != null && !collect()) {
+        if (parts != null && !collect(resume)) {
             resume.run();
             return false;
         }
@@ -131,9 +139,9 @@ public final class DeliveryBody implements AutoCloseable {
         return reservedBytes > 0;
     }
 
-    private boolean collect() {
+    private boolean collect(Runnable resume) {
         if (collected == null) collected = ByteBuffer.allocate(sizeBytes()).put(requireNonNull(firstPart));
-        for (int i = 0; i < PARTS_PER_TURN && hasNextPart(); i++) collected.put(nextPart());
+        for (int i = 0; i < PARTS_PER_TURN && hasNextPart() && isReady(resume); i++) collected.put(nextPart());
         if (hasNextPart()) return false;
         message.replaceBody(collected.flip());
         closeParts();

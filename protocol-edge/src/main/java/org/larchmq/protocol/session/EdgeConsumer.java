@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
+import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
@@ -132,9 +133,14 @@ public final class EdgeConsumer {
     }
 
     /** Called by the broker: only copies the message. */
-    void received(long sequence, int deliveryCount, MessageRef stored, @Nullable Trail trail) {
+    void received(
+            long sequence,
+            int deliveryCount,
+            MessageRef stored,
+            @Nullable Trail trail,
+            MessageBodies.@Nullable Body parts) {
         var message = new MessageReader(stored, trail);
-        var body = new DeliveryBody(channel, stored, message);
+        var body = new DeliveryBody(channel, stored, message, parts);
         int creditBytes = stored.size() + (stored.isLarge() ? body.sizeBytes() : 0);
         queue.add(new Queued(
                 new EdgeDelivery(channel, this, sequence, deliveryCount), message, body, stored.size(), creditBytes));

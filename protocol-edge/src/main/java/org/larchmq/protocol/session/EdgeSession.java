@@ -24,6 +24,7 @@ import org.larchmq.protocol.edge.ClientIdClaim;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
+import org.larchmq.protocol.routing.RoutingSession;
 import org.larchmq.wire.Protocol;
 
 /**
@@ -60,10 +61,24 @@ public final class EdgeSession {
 
     /** @throws ProtocolException INVALID_CLIENT_ID if the id is malformed, in use or another user's */
     public void claimClientId(String id) {
-        if (!id.isEmpty() && id.equals(clientId.id())) return;
+        if (id.isEmpty() || !id.equals(clientId.id())) claimClientId(id, () -> {});
+    }
+
+    /** Also calls back, possibly at once, when main has granted the id. If it is in use on another shard, the connection ends. */
+    public void claimClientId(String id, Runnable claimed) {
         OwnClientIds.check(access, channel.client().caller(), Names.checkClientId(id));
         clientId.take(channel.door().clientIds(), id);
         channel.client().clientId(id);
+        RoutingSession router = channel.router();
+        if (router == null) {
+            claimed.run();
+            return;
+        }
+        channel.pauseReads();
+        router.clientIdTaken(() -> {
+            channel.resumeReads();
+            claimed.run();
+        });
     }
 
     public int maxMessageBytes() {
@@ -166,6 +181,12 @@ public final class EdgeSession {
         request((broker, requestId) -> broker.acknowledge(requestId, new Deliveries()), done);
     }
 
+    /** Like {@link #sync}, as the session's last request. Other shards have then taken its messages and freed its client id. */
+    public void leave(Consumer<Answer> done) {
+        if (channel.router() == null) sync(done);
+        else sends.whenIdle(() -> request(BrokerSession::leave, done));
+    }
+
     // ---- the rest
 
     /** Makes any other request. The function gets the request id, and must do nothing but call the broker. */
@@ -181,6 +202,13 @@ public final class EdgeSession {
     /** Runs a task once, when the connection is writable again. */
     public void whenWritable(Runnable task) {
         channel.whenWritable(task);
+    }
+
+    /** For the host: the client has gone. Pauses reads, which defers the end, while its one-way sends travel to other shards. */
+    public void inputEnded() {
+        if (channel.router() == null || sends.isIdle()) return;
+        channel.pauseReads();
+        sends.whenIdle(channel::resumeReads);
     }
 
     /** For the host: output has left. */

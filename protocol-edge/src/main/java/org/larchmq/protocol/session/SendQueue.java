@@ -1,6 +1,8 @@
 package org.larchmq.protocol.session;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +14,7 @@ import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.routing.RoutingSession;
 
 /**
  * Passes a session's messages to the broker in order, within its send window. A message waits while its destination is being
@@ -30,6 +33,7 @@ final class SendQueue {
     private boolean isOpening;
     private boolean isWindowFull;
     private long unconfirmedBytes;
+    private final List<Runnable> awaitingIdle = new ArrayList<>(0);
 
     private record Send(
             Address to, MessageRef message, @Nullable Upload body, long transactionId, Consumer<Answer> done) {
@@ -54,6 +58,8 @@ final class SendQueue {
         } else if (upload == streaming) {
             streaming = null;
             channel.later(retry);
+            RoutingSession router = channel.router();
+            if (router != null) router.abortUpload();
         }
     }
 
@@ -120,6 +126,7 @@ final class SendQueue {
                 send.done.accept(answer);
             }
             advance();
+            notifyIfIdle();
         });
     }
 
@@ -153,6 +160,7 @@ final class SendQueue {
                     if (answer instanceof Answer.Refused refused && refused.code() == ErrorCode.INVALID_DESTINATION)
                         destinations.invalidate(to, handle);
                     done.accept(answer);
+                    notifyIfIdle();
                 });
     }
 
@@ -162,6 +170,21 @@ final class SendQueue {
         if (isFull && !isWindowFull) channel.pauseReads();
         else if (!isFull && isWindowFull) channel.resumeReads();
         isWindowFull = isFull;
+    }
+
+    boolean isIdle() {
+        return unconfirmedBytes == 0 && !isOpening;
+    }
+
+    void whenIdle(Runnable task) {
+        awaitingIdle.add(task);
+        notifyIfIdle();
+    }
+
+    private void notifyIfIdle() {
+        if (awaitingIdle.isEmpty() || !isIdle()) return;
+        awaitingIdle.forEach(channel::later);
+        awaitingIdle.clear();
     }
 
     void discard() {

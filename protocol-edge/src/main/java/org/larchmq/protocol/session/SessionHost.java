@@ -2,7 +2,9 @@ package org.larchmq.protocol.session;
 
 import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.protocol.edge.ClientConnection;
+import org.larchmq.protocol.routing.ProxySettings;
 
 /** What an {@link EdgeSession} needs of its connection. */
 @NullMarked
@@ -24,4 +26,8 @@ public interface SessionHost extends ClientConnection {
     void flush();
 
     MemoryAccount memory();
+
+    /** Null on a standalone broker. */
+    @Nullable
+    ProxySettings proxySettings();
 }

@@ -1,0 +1,197 @@
+package org.larchmq.protocol.routing;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.Routes;
+
+/**
+ * Keeps a consumer attached to all shards that its source can be read on. Each <em>round</em> tries the missing ones. The consumer
+ * is open once one is attached and the rest are unavailable; those are retried in the background.
+ */
+@NullMarked
+final class Attachments {
+    interface Listener extends Partition.Listener {
+        /** A round has ended, and the consumer is open. */
+        void attached();
+
+        /** The shard has left the source's readers. */
+        void detach(Partition partition);
+    }
+
+    private final ShardLinks links;
+    private final ConsumerRequest request;
+    private final Listener listener;
+    private final long sinceNanos = System.nanoTime();
+    private final Map<String, Partition> attached = new LinkedHashMap<>(2);
+    private final Set<Partition> attaching = new HashSet<>(2);
+    private List<String> missingAtOpen = List.of();
+
+    /** Takes the answer to the open request; null once it has. */
+    private @Nullable Consumer<Answer> opened;
+
+    private boolean isBusy;
+    private boolean isClosed;
+
+    Attachments(ShardLinks links, ConsumerRequest request, Listener listener, Consumer<Answer> opened) {
+        this.links = links;
+        this.request = request;
+        this.listener = listener;
+        this.opened = opened;
+    }
+
+    Collection<Partition> partitions() {
+        return attached.values();
+    }
+
+    boolean isOpen() {
+        return opened == null && !isClosed;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Whether a new owner's messages would be lost to this subscriber if the routes were confirmed now. */
+    boolean blocksRoutes() {
+        return isOpen()
+                && request.source().kind().isTopic()
+                && !request.terms().durable()
+                && !missingAtOpen.containsAll(missing());
+    }
+
+    private List<String> readers() {
+        return links.routes().readers(request.source().kind(), request.source().name());
+    }
+
+    private List<String> missing() {
+        return readers().stream().filter(shard -> !attached.containsKey(shard)).toList();
+    }
+
+    void reconcile() {
+        if (isBusy || isClosed) return;
+        List<String> readers = readers();
+        for (String shard : List.copyOf(attached.keySet()))
+            if (!readers.contains(shard)) listener.detach(requireNonNull(attached.remove(shard)));
+        List<String> missing = missing();
+        if (missing.isEmpty() && opened == null) return;
+        Routes routes = links.routes();
+        isBusy = true;
+        Answers.gather(missing, this::attach, answers -> {
+            isBusy = false;
+            if (isClosed) return;
+            if (routes != links.routes()) reconcile();
+            else evaluate(answers);
+            if (isOpen()) listener.attached();
+        });
+    }
+
+    private void attach(String shard, Consumer<Answer> done) {
+        Partition partition = new Partition(links.to(shard), listener);
+        var own = new ConsumerRequest(
+                partition.id,
+                request.source(),
+                request.terms(),
+                request.handling(),
+                new ConsumerRequest.Credit(0, 0),
+                false,
+                false);
+        attaching.add(partition);
+        partition.link.request((broker, id) -> broker.consume(id, own), answer -> {
+            attaching.remove(partition);
+            if (answer instanceof Answer.Refused) partition.link.unregister(partition.id);
+            else if (!isClosed) attached.put(shard, partition);
+            done.accept(answer);
+        });
+    }
+
+    private void evaluate(List<Answer> answers) {
+        Answer.Refused blocking = null;
+        for (Answer answer : answers) {
+            if (!(answer instanceof Answer.Refused refused)) continue;
+            if (!isRetried(refused)) {
+                fail(refused);
+                return;
+            }
+            links.retryLater();
+            if (refused.code() == ErrorCode.SUBSCRIPTION_UNKNOWN) blocking = refused;
+            else if (blocking == null && (attached.isEmpty() || refused.code() == ErrorCode.STALE_ROUTE))
+                blocking = refused;
+        }
+        if (opened == null) return;
+        if (blocking == null) {
+            missingAtOpen = missing();
+            answer(Answer.DONE);
+        } else if (ShardLinks.isOverdue(sinceNanos)) {
+            fail(blocking);
+        } else if (blocking.code() == ErrorCode.SUBSCRIPTION_UNKNOWN) {
+            define();
+        }
+    }
+
+    /** A partition, such as one of a dead-letter queue, may not exist yet. */
+    private boolean isRetried(Answer.Refused refused) {
+        return switch (refused.code()) {
+            case STALE_ROUTE, SHARD_UNAVAILABLE, SUBSCRIPTION_UNKNOWN -> true;
+            case INVALID_DESTINATION -> !attached.isEmpty();
+            default -> false;
+        };
+    }
+
+    /** Main creates or replaces a durable subscription, which must have no consumer then. */
+    private void define() {
+        isBusy = true;
+        Answers.all(
+                takeAll(),
+                (partition, then) -> partition.close(Long.MAX_VALUE, then),
+                closed -> links.onMain(
+                        (broker, id) -> broker.defineSubscription(id, request.source(), request.terms()), answer -> {
+                            isBusy = false;
+                            if (isClosed) return;
+                            if (answer instanceof Answer.Refused refused) fail(refused);
+                            else reconcile();
+                        }));
+    }
+
+    private void fail(Answer.Refused why) {
+        if (opened == null) {
+            listener.ended(why);
+            return;
+        }
+        isClosed = true;
+        Answers.all(takeAll(), (partition, then) -> partition.close(Long.MAX_VALUE, then), closed -> answer(why));
+    }
+
+    private void answer(Answer answer) {
+        Consumer<Answer> done = opened;
+        opened = null;
+        if (done != null) done.accept(answer);
+    }
+
+    /** Stops following the routes, and returns the partitions for the caller to close. */
+    List<Partition> close() {
+        isClosed = true;
+        answer(new Answer.Refused(ErrorCode.CONSUMER_UNKNOWN, "the consumer is closed"));
+        return takeAll();
+    }
+
+    private List<Partition> takeAll() {
+        List<Partition> all = new ArrayList<>(attached.values());
+        all.addAll(attaching);
+        attached.clear();
+        attaching.clear();
+        return all;
+    }
+}

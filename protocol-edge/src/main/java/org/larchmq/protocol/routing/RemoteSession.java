@@ -1,0 +1,217 @@
+package org.larchmq.protocol.routing;
+
+import static org.larchmq.protocol.routing.ProxyCodec.put;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CrossShardRequest;
+import org.larchmq.broker.session.Deliveries;
+import org.larchmq.broker.session.HalfRequest;
+import org.larchmq.broker.session.Messages;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.MessageRef;
+import org.larchmq.protocol.routing.ProxyFrames.Call;
+
+/** Encodes calls for a session on another shard, where {@link ProxiedCalls} makes them. */
+@NullMarked
+final class RemoteSession extends PartialSession {
+    private final ShardConnection connection;
+
+    RemoteSession(ShardConnection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public void confirmRoutes(long version) {
+        connection.begin(Call.CONFIRM_ROUTES).putLong(version);
+    }
+
+    @Override
+    public void openRouted(int requestId, DestinationKind kind, String name, long routeVersion) {
+        put(connection.begin(Call.OPEN_ROUTED).putInt(requestId), kind)
+                .putString(name)
+                .putLong(routeVersion);
+    }
+
+    @Override
+    public void closeDestination(int destination) {
+        connection.begin(Call.CLOSE_DESTINATION).putInt(destination);
+    }
+
+    @Override
+    public void deleteDestination(int requestId, int destination) {
+        connection.begin(Call.DELETE_DESTINATION).putInt(requestId).putInt(destination);
+    }
+
+    @Override
+    public void prepareTopic(int requestId, String name, BrokerSession.TopicUse use) {
+        put(connection.begin(Call.PREPARE_TOPIC).putInt(requestId).putString(name), use);
+    }
+
+    @Override
+    public void send(long sendSequence, int destination, MessageRef message) {
+        put(connection.begin(Call.SEND).putLong(sendSequence).putInt(destination), message);
+    }
+
+    @Override
+    public void stage(long sendSequence, long transactionId, int destination, MessageRef message) {
+        put(
+                connection
+                        .begin(Call.STAGE)
+                        .putLong(sendSequence)
+                        .putLong(transactionId)
+                        .putInt(destination),
+                message);
+    }
+
+    @Override
+    public void part(int bodyAt, ByteBuffer buffer, int at, int size) {
+        put(connection.begin(Call.PART).putInt(bodyAt), buffer, at, size);
+    }
+
+    @Override
+    public void sendLarge(long sendSequence, long transactionId, long sentSince, int destination, MessageRef head) {
+        put(
+                connection
+                        .begin(Call.SEND_LARGE)
+                        .putLong(sendSequence)
+                        .putLong(transactionId)
+                        .putLong(sentSince)
+                        .putInt(destination),
+                head);
+    }
+
+    @Override
+    public void acknowledge(int requestId, Deliveries deliveries) {
+        put(connection.begin(Call.ACKNOWLEDGE).putInt(requestId), deliveries);
+    }
+
+    @Override
+    public void giveBack(int requestId, Deliveries deliveries, BrokerSession.GivenBack how) {
+        put(put(connection.begin(Call.GIVE_BACK).putInt(requestId), deliveries), how);
+    }
+
+    @Override
+    public void giveBack(int consumerId, long sequence, OnReturn said) {
+        connection
+                .begin(Call.GIVE_BACK_ONE)
+                .putInt(consumerId)
+                .putLong(sequence)
+                .putLong(said.retryAfterMillis())
+                .putString(said.deadLetterReason())
+                .putString(said.cause());
+    }
+
+    @Override
+    public void seen(int consumerId, long sequence) {
+        connection.begin(Call.SEEN).putInt(consumerId).putLong(sequence);
+    }
+
+    @Override
+    public void consume(int requestId, ConsumerRequest request) {
+        ByteWriter out = connection.begin(Call.CONSUME).putInt(requestId).putInt(request.consumerId());
+        put(put(put(out, request.source()), request.terms()), request.handling());
+        out.putInt(request.credit().messages()).putInt(request.credit().bytes());
+    }
+
+    @Override
+    public void closeConsumer(int requestId, int consumerId, long lastSeen) {
+        connection
+                .begin(Call.CLOSE_CONSUMER)
+                .putInt(requestId)
+                .putInt(consumerId)
+                .putLong(lastSeen);
+    }
+
+    @Override
+    public void credit(int consumerId, int messages, int bytes) {
+        connection.begin(Call.CREDIT).putInt(consumerId).putInt(messages).putInt(bytes);
+    }
+
+    @Override
+    public void applicationWaits(int consumerId) {
+        connection.begin(Call.APPLICATION_WAITS).putInt(consumerId);
+    }
+
+    @Override
+    public void drain(int requestId, int consumerId, boolean takesCreditBack) {
+        put(connection.begin(Call.DRAIN).putInt(requestId).putInt(consumerId), takesCreditBack);
+    }
+
+    @Override
+    public void openBrowser(int requestId, int browserId, ConsumerRequest.Source source) {
+        put(connection.begin(Call.OPEN_BROWSER).putInt(requestId).putInt(browserId), source);
+    }
+
+    @Override
+    public void browse(int requestId, int browserId, int messages, int bytes) {
+        connection
+                .begin(Call.BROWSE)
+                .putInt(requestId)
+                .putInt(browserId)
+                .putInt(messages)
+                .putInt(bytes);
+    }
+
+    @Override
+    public void defineSubscription(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms) {
+        put(put(connection.begin(Call.DEFINE_SUBSCRIPTION).putInt(requestId), source), terms);
+    }
+
+    @Override
+    public void unsubscribe(int requestId, String subscription, boolean isGlobal) {
+        put(connection.begin(Call.UNSUBSCRIBE).putInt(requestId).putString(subscription), isGlobal);
+    }
+
+    @Override
+    public void findSubscription(int requestId, String subscription, boolean isGlobal) {
+        put(connection.begin(Call.FIND_SUBSCRIPTION).putInt(requestId).putString(subscription), isGlobal);
+    }
+
+    @Override
+    public void commit(
+            int requestId, long transactionId, @Nullable Long namedBy, Deliveries acknowledged, Messages messages) {
+        put(put(connection.begin(Call.COMMIT).putInt(requestId).putLong(transactionId), acknowledged), messages);
+    }
+
+    @Override
+    public void rollback(int requestId, long transactionId) {
+        connection.begin(Call.ROLLBACK).putInt(requestId).putLong(transactionId);
+    }
+
+    @Override
+    public void crossShard(int requestId, CrossShardRequest request) {
+        put(connection.begin(Call.CROSS_SHARD).putInt(requestId), request);
+    }
+
+    @Override
+    public void half(int requestId, HalfRequest request) {
+        put(connection.begin(Call.HALF).putInt(requestId), request);
+    }
+
+    @Override
+    public void reschedule(int requestId, ScheduleRequest request) {
+        put(connection.begin(Call.RESCHEDULE).putInt(requestId), (ScheduleRequest.Cancel) request);
+    }
+
+    @Override
+    public void leave(int requestId) {
+        connection.begin(Call.LEAVE).putInt(requestId);
+    }
+
+    @Override
+    public void writable() {
+        connection.reopenWindow();
+    }
+
+    @Override
+    public void ended() {
+        connection.end();
+    }
+}
