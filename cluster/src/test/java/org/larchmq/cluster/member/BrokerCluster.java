@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.cluster.link.MessageCodec;
 import org.larchmq.cluster.quorum.Envelope;
-import org.larchmq.cluster.quorum.Message;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.VoterSet;
+import org.larchmq.cluster.status.ClusterRequest;
 
 /** Whole brokers in one thread, with the network between them and an operator who replaces replicas that are gone. */
 final class BrokerCluster {
@@ -33,7 +33,7 @@ final class BrokerCluster {
     Supplier<Flush> flush;
     /** Brokers that differ from it are as in a rolling change of {@code store.flush}. */
     final String settingsInLog;
-    /** Whether the operator has replicas vote that do not yet. */
+    /** Whether learners become voters. If not, they are hidden from the leader. */
     boolean addsVoters = true;
     /** How long a message takes; negative when it is lost. */
     DoubleSupplier messageMillis = () -> 0.5;
@@ -54,7 +54,7 @@ final class BrokerCluster {
      * @param flush        see {@link #flush}
      */
     BrokerCluster(int size, Random random, int keptSegments, Flush inLog, Supplier<Flush> flush) {
-        this.settingsInLog = inLog == Flush.ASYNC ? "store.flush=async" : "";
+        this.settingsInLog = inLog == Flush.ASYNC ? "store.flush=async" : "store.flush=sync";
         this.flush = flush;
         this.random = random;
         this.keptSegments = keptSegments;
@@ -96,7 +96,8 @@ final class BrokerCluster {
 
     void heal() {
         for (int i = 0; i < isCut.length; i++) isCut[i] = new boolean[isCut.length];
-        exchangeNews();
+        // as TCP does, deliver the cards and news that a short partition has held up
+        members.forEach(member -> member.post(() -> member.peers.introduce()));
     }
 
     void send(SimulatedMember from, Envelope envelope) {
@@ -107,23 +108,16 @@ final class BrokerCluster {
             System.out.println(millis + " " + from + " to " + to.name + ": " + envelope.message());
         watch.sent(from, envelope);
         ByteBuffer bytes = MessageCodec.encode(envelope);
-        carry(from, to, () -> to.receive(MessageCodec.decode(bytes.duplicate())));
+        carry(from, to, () -> to.peers.receive(MessageCodec.decode(bytes.duplicate())));
     }
 
-    /** Brokers tell each other who leads when that changes, and when they connect. */
-    void tellNews(SimulatedMember from) {
-        Message.LeaderKnown news = from.news();
-        if (news == null) return;
-        for (SimulatedMember to : members) if (to != from) carry(from, to, () -> to.hear(news));
-    }
-
-    void exchangeNews() {
-        members.forEach(this::tellNews);
+    boolean isCut(SimulatedMember from, SimulatedMember to) {
+        return isCut[members.indexOf(from)][members.indexOf(to)]
+                || from.machine.disk().hasLostPower();
     }
 
     private void carry(SimulatedMember from, SimulatedMember to, Runnable arrival) {
-        if (isCut[members.indexOf(from)][members.indexOf(to)]
-                || from.machine.disk().hasLostPower()) return;
+        if (isCut(from, to)) return;
         double millis = messageMillis.getAsDouble();
         if (millis < 0) return;
         long atNanos = from.machine.nowNanos() + SimulatedTime.nanos(millis);
@@ -140,13 +134,13 @@ final class BrokerCluster {
 
     // ---- the operator
 
-    /** Empties brokers that were removed, removes voters whose disk is gone, and lets new replicas vote. Much is refused. */
+    /** Empties brokers that were removed, and removes voters whose disk is gone. Much is refused. */
     void lookAfterVoters(SimulatedMember leader) {
         Replicas replicas = leader.life().replicas();
         VoterSet voters = leader.quorum().voters();
         for (ReplicaId voter : voters.ids()) {
             if (find(voter) != null) continue;
-            replicas.changeVoters(voters.without(voter));
+            leader.command(new ClusterRequest(ClusterRequest.Action.REMOVE, voter.toString(), ""));
             return;
         }
         for (SimulatedMember member : members) {
@@ -154,10 +148,6 @@ final class BrokerCluster {
             if (replicas.isRemoved(member.id)) {
                 member.empty();
                 member.start();
-            } else if (addsVoters
-                    && !replicas.isChanging()
-                    && replicas.changeVoters(voters.with(member.id)).isEmpty()) {
-                return;
             }
         }
     }

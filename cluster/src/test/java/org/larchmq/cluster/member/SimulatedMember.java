@@ -1,7 +1,6 @@
 package org.larchmq.cluster.member;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.broker.loop.ShardLoop;
@@ -10,23 +9,19 @@ import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedLoad;
 import org.larchmq.broker.sharding.ShardNetwork;
+import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.upkeep.FollowerStore;
 import org.larchmq.broker.upkeep.Scrub;
 import org.larchmq.cluster.disk.QuorumFile;
-import org.larchmq.cluster.disk.StoreLog;
-import org.larchmq.cluster.quorum.Envelope;
-import org.larchmq.cluster.quorum.Message;
-import org.larchmq.cluster.quorum.Outbox;
+import org.larchmq.cluster.link.Card;
+import org.larchmq.cluster.link.Release;
 import org.larchmq.cluster.quorum.ReplicaId;
 import org.larchmq.cluster.quorum.core.Quorum;
+import org.larchmq.cluster.status.ClusterRequest;
 import org.larchmq.store.io.StoreException;
 
-/**
- * Stands for {@link Member}, which needs sockets. All below it is what a broker runs: {@link Directory}, {@link Life},
- * {@link Departure}, the quorum, the store and the shard.
- */
-final class SimulatedMember implements Life.Listener, Front {
-    private static final long CLUSTER = 7;
+/** A simulated process around a real {@link ShardReplica}. It replaces what {@link Member} adds: sockets and JGroups. */
+final class SimulatedMember implements ShardReplica.Environment, Front {
     private static final long SEGMENT_BYTES = 64 << 10;
     private static final long LOOK_MILLIS = 200;
     /** The scrub is off, since it would start a thread: {@link #scrub} does its work. */
@@ -36,6 +31,7 @@ final class SimulatedMember implements Life.Listener, Front {
     final String name;
     final SimulatedMachine machine;
     ReplicaId id;
+    SimulatedPeers peers;
     /** Whether a bit has flipped on its disk, and may not be mended yet. */
     boolean isDamaged;
     /** No scrub finds damage before this time: a real one needs a while to get there. */
@@ -48,15 +44,11 @@ final class SimulatedMember implements Life.Listener, Front {
     private final BrokerCluster cluster;
     private BrokerSettings settings;
     private Workplace place;
-    private Directory directory;
-    private QuorumFile membership;
-    private Roster roster;
+    private ShardReplica replica;
+    private boolean isDeparting;
+    private boolean isEndChecked;
     private FollowerStore store;
     private Life life; // null while no store was opened in this process
-    private Departure departure;
-    private Envelope missedVoteRequest;
-    private Message.LeaderKnown lastNews;
-    private Message.LeaderKnown toldNews;
     private boolean isScrubbed;
     private RuntimeException failure;
 
@@ -85,33 +77,53 @@ final class SimulatedMember implements Life.Listener, Front {
         boolean keepsSetting = settings != null && machine.disk().usableBytes() < SEGMENT_BYTES;
         if (!keepsSetting) settings = SimulatedLoad.SETTINGS.with(STORE.with(cluster.flush.get()));
         place = machine.startProcess(this::run);
-        directory = new Directory(place, settings, new SimulatedBroker.SmallLog(SEGMENT_BYTES, cluster.random));
-        roster = new Roster(CLUSTER, EntryKinds.featureLevel());
-        place.files().execute(() -> {
-            if (directory.isMember()) membership = directory.membership();
-            else if (founds) membership = directory.found(roster, CLUSTER, id, cluster.settingsInLog);
-            else membership = directory.join(CLUSTER, id);
-            openStore();
-            place.loop().execute(this::look);
+        var directory = new Directory(place, settings, new SimulatedBroker.SmallLog(SEGMENT_BYTES, cluster.random));
+        var joining = new ClusterSettings(
+                "shop",
+                founds,
+                founds ? List.of() : List.of("seed:1"),
+                0,
+                cluster.members.size(),
+                cluster.keptSegments);
+        Card card = new Card(
+                0,
+                id,
+                "shop",
+                name + ":1",
+                "",
+                "",
+                new Release("simulated", EntryKinds.featureLevel()),
+                sharedSettings());
+        peers = new SimulatedPeers(cluster, this);
+        replica = new ShardReplica(joining, settings, place, directory, card, peers, this, this);
+        replica.joined().whenComplete((open, cause) -> {
+            if (cause instanceof CannotJoin && machine.disk().exists("cluster/removed")) removed(cause.getMessage());
+            else if (cause != null) cannotGoOn(cause);
+        });
+        replica.onFiles(() -> {
+            QuorumFile membership = new Joining(joining).begin(directory, card, settings, place.randomness());
+            post(() -> {
+                peers.open(replica);
+                replica.start(membership);
+                look();
+            });
         });
     }
 
     void kill(boolean losesPower) {
         if (!machine.isUp()) return;
+        peers.close(!losesPower);
         machine.endProcess(losesPower);
         life = null;
         store = null;
-        departure = null;
-        missedVoteRequest = null;
-        lastNews = toldNews = null;
         failure = null;
     }
 
     /** Closes the store as an orderly stop does, and then turns the machine off. */
     void shutDown() {
         if (shard() != null) cluster.runUntil("the leader has stopped", 5_000, handOver(null)::isDone);
-        life.end();
-        life.close();
+        replica.close();
+        replica.closeFiles();
         kill(true);
     }
 
@@ -149,36 +161,13 @@ final class SimulatedMember implements Life.Listener, Front {
 
     // ---- lives
 
-    private void openStore() {
-        FollowerStore opened;
-        try {
-            opened = directory.openReplica(membership);
-        } catch (RuntimeException e) {
-            failed(e); // nothing tries it again
-            return;
-        }
-        cluster.watch.opened(this, opened);
-        place.loop().execute(() -> live(opened));
-    }
-
-    private void live(FollowerStore opened) {
-        Quorum earlier = life == null ? null : life.quorum();
-        store = opened;
-        var log = new LogOfLife(store, directory.async(), roster, machine::nanoTime, cluster.keptSegments, () -> {});
-        life = new Life(place, settings, this, this, log, forQuorum -> quorum(earlier, forQuorum));
-        life.begin();
-        if (lastNews != null) hear(lastNews);
-        if (missedVoteRequest != null) life.receive(missedVoteRequest);
-        missedVoteRequest = null;
-        isScrubbed = false;
+    @Override
+    public void opened(ShardState state) {
+        life = replica.life();
+        store = life.store();
+        isDeparting = isEndChecked = isScrubbed = false;
+        cluster.watch.opened(this, store);
         if (isDamaged) scrub(life);
-        if (earlier == null) cluster.exchangeNews();
-    }
-
-    private Quorum quorum(Quorum earlier, StoreLog log) {
-        if (earlier != null) return new Quorum(earlier, log, machine.nanoTime());
-        Outbox outbox = new HandOverGate(envelope -> cluster.send(this, envelope), this, place.loop());
-        return new Quorum(membership.identity(), log, membership, outbox, cluster.random::nextLong, machine.nanoTime());
     }
 
     private void scrub(Life of) {
@@ -213,16 +202,10 @@ final class SimulatedMember implements Life.Listener, Front {
     }
 
     @Override
-    public void over() {
-        Life ended = life;
+    public void standingChanged() {
+        if (isOpen() || isEndChecked) return;
+        isEndChecked = true;
         cluster.watch.ended(this, store);
-        stepped();
-        if (departure != null) departure.over();
-        place.flush()
-                .execute(() -> place.files().execute(() -> {
-                    ended.close();
-                    openStore();
-                }));
     }
 
     private void look() {
@@ -230,14 +213,16 @@ final class SimulatedMember implements Life.Listener, Front {
         if (!isOpen()) return;
         if (isScrubbed && quorum().damagedPlaces() == 0 && !quorum().isRepairing()) isDamaged = false;
         if (shard() != null) cluster.lookAfterVoters(this);
-        if (shard() != null && life.damage().hasFailedRead()) cluster.moveLeader();
     }
 
     /** Begins a planned move; the result says whether everything in memory was kept. Only while it has a {@link #shard}. */
     CompletableFuture<Boolean> handOver(ReplicaId next) {
-        departure = new Departure(place, life, next);
-        departure.begin(this, new Standing(CLUSTER, quorum().epoch(), null, List.of(), ""), null);
-        return departure.left();
+        return replica.handOver(next).left();
+    }
+
+    /** Gives the broker an operator's command. */
+    void command(ClusterRequest request) {
+        replica.answer(request.encode());
     }
 
     // ---- other brokers
@@ -247,27 +232,30 @@ final class SimulatedMember implements Life.Listener, Front {
         if (machine.isUp()) place.loop().execute(task);
     }
 
-    void receive(Envelope envelope) {
-        if (isOpen()) life.receive(envelope);
-        else if (envelope.message() instanceof Message.VoteRequest) missedVoteRequest = envelope;
-    }
-
-    void hear(Message.LeaderKnown news) {
-        if (lastNews == null || news.epoch() >= lastNews.epoch()) lastNews = news;
-        if (life != null && !news.leader().equals(id)) life.hear(news.epoch(), news.leader());
-    }
-
-    /** Returns who leads as far as this broker knows; null for nobody. */
-    Message.LeaderKnown news() {
-        return life == null || life.leader() == null ? null : new Message.LeaderKnown(quorum().epoch(), life.leader());
+    /** The same on all brokers, so that they admit each other and may lead whatever their own store.flush is. */
+    @Override
+    public String sharedSettings() {
+        return cluster.settingsInLog;
     }
 
     @Override
-    public void stepped() {
-        Message.LeaderKnown news = news();
-        if (Objects.equals(news, toldNews)) return;
-        toldNews = news;
-        cluster.tellNews(this);
+    public int groupPort() {
+        return 0;
+    }
+
+    @Override
+    public void connect(List<String> voterAddresses, Health health) {
+        peers.connect();
+    }
+
+    @Override
+    public boolean isCalm() {
+        return true;
+    }
+
+    @Override
+    public void linkRejected(String address) {
+        throw cluster.watch.violation(name + " and " + address + " reject each other");
     }
 
     @Override
@@ -279,6 +267,8 @@ final class SimulatedMember implements Life.Listener, Front {
 
     @Override
     public void follow(Standing standing) {
+        if (shard() == null) return;
+        isDeparting = true;
         sendsClientsOn.run();
     }
 
@@ -294,17 +284,22 @@ final class SimulatedMember implements Life.Listener, Front {
 
     @Override
     public void serve(ShardRuntime shard, Standing standing) {
-        throw new UnsupportedOperationException("simulated clients look for the shard themselves");
+        // simulated clients look for the shard themselves
     }
 
     @Override
     public void removed(String why) {
-        throw new UnsupportedOperationException("the simulated operator stops a removed replica");
+        ReplicaId removed = id;
+        cluster.time.in(0, () -> {
+            if (!id.equals(removed)) return;
+            empty();
+            start();
+        });
     }
 
     @Override
     public void ended(Throwable cause) {
-        throw new AssertionError(cause);
+        failed(new IllegalStateException(cause));
     }
 
     // ---- to look at
@@ -336,11 +331,11 @@ final class SimulatedMember implements Life.Listener, Front {
 
     /** Returns the shard that takes clients; null while there is none. */
     ShardRuntime shard() {
-        return isOpen() && (departure == null || !departure.isOf(life)) ? life.shard() : null;
+        return isOpen() && !isDeparting ? life.shard() : null;
     }
 
     boolean mayServe() {
-        return isOpen() && quorum().mayServe(machine.nanoTime());
+        return isOpen() && quorum().mayServe(life.now());
     }
 
     @Override

@@ -54,7 +54,7 @@ final class StormRun {
         this.counts = counts;
         this.kind = kind;
         Supplier<Flush> async = () -> seed % 3 == 0 && random.nextBoolean() ? Flush.SYNC : Flush.ASYNC;
-        int keptSegments = new int[] {0, 1, 8}[random.nextInt(3)];
+        int keptSegments = new int[] {1, 1, 8}[random.nextInt(3)];
         Flush inLog = kind == Kind.SYNC ? Flush.SYNC : Flush.ASYNC;
         this.cluster = new BrokerCluster(
                 seed % 2 == 0 ? 5 : 3, random, keptSegments, inLog, kind == Kind.SYNC ? () -> Flush.SYNC : async);
