@@ -84,6 +84,11 @@ public final class CommitCycle {
         schedule();
     }
 
+    /** See {@link CommitLedger#oldestUncommittedBatch}. */
+    public long oldestUncommittedBatch() {
+        return ledger.oldestUncommittedBatch();
+    }
+
     /** How many batches have ended. */
     public long batches() {
         return writer.batches();

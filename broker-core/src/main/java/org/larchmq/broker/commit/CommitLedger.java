@@ -139,6 +139,11 @@ public final class CommitLedger {
         return batchEnd;
     }
 
+    /** Where the oldest batch ends that waits for its commit; 0 if none does. */
+    long oldestUncommittedBatch() {
+        return underWay.isEmpty() ? 0 : underWay.peek();
+    }
+
     /** Whether a batch has ended that is not committed yet, whatever the loop has been told. */
     boolean isCommitting() {
         return policy.committedOffset() < batchEnd;

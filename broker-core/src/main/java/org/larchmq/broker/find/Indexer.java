@@ -2,12 +2,14 @@ package org.larchmq.broker.find;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.store.io.Clock;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.log.LogIndex;
 import org.slf4j.Logger;
@@ -22,6 +24,12 @@ public final class Indexer {
     private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
     private static final int DELAY_MILLIS = 60_000;
 
+    /** All replicas index the same range at the same time, and at full speed their reads delay every flush. */
+    private static final int REST_PER_WORK = 3;
+
+    private static final long MAX_REST_MILLIS = 1_000;
+
+    private final Clock clock;
     private final CommitLog log;
     private final LogIndex index;
     private final ShardLoop loop;
@@ -34,7 +42,8 @@ public final class Indexer {
     private boolean isBuilding;
 
     /** @param worker runs one task at a time */
-    public Indexer(CommitLog log, long segmentBytes, ShardLoop loop, Executor worker) {
+    public Indexer(CommitLog log, long segmentBytes, ShardLoop loop, Executor worker, Clock clock) {
+        this.clock = clock;
         this.log = log;
         this.index = log.index(new EntryKeys());
         this.loop = loop;
@@ -83,10 +92,21 @@ public final class Indexer {
         isBuilding = hasMore && log.isOpen() && log.acceptsMessages() && log.spacePressure() == 0;
         if (!isBuilding) return;
         long end = targetOffset;
-        submit(each -> each.build(end), more -> continueBuilding(more || end < targetOffset), failure -> {
-            isBuilding = false;
-            logFailure(failure);
-        });
+        long beganNanos = clock.nanoTime();
+        submit(
+                each -> each.build(end),
+                more -> rest(beganNanos, () -> continueBuilding(more || end < targetOffset)),
+                failure -> {
+                    isBuilding = false;
+                    logFailure(failure);
+                });
+    }
+
+    private void rest(long beganNanos, Runnable nextStep) {
+        long millis = Math.min(
+                MAX_REST_MILLIS, TimeUnit.NANOSECONDS.toMillis(REST_PER_WORK * (clock.nanoTime() - beganNanos)));
+        if (millis == 0) nextStep.run();
+        else loop.executeLater(nextStep, millis);
     }
 
     private static void logFailure(RuntimeException failure) {

@@ -337,6 +337,11 @@ public final class Shard {
         return log;
     }
 
+    /** Where the oldest batch ends that clients wait for; 0 if there is none. */
+    public long oldestUncommittedBatch() {
+        return cycle.oldestUncommittedBatch();
+    }
+
     /** What is bounded in the shard, and how much of it is used. */
     public List<Budget> budgets() {
         return budgets.all();

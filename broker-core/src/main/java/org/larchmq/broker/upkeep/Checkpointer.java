@@ -93,7 +93,7 @@ public final class Checkpointer implements Checkpoints {
         this.deletion = new SegmentDeletion(store.log(), clock, loop, checkpointThread);
         this.alarm = new Alarm(loop, clock::nanoTime, WHEN_FULL_MILLIS, this::wake);
         this.failed = failed;
-        this.indexer = new Indexer(store.log(), store.logSettings().segmentSizeBytes(), loop, checkpointThread);
+        this.indexer = new Indexer(store.log(), store.logSettings().segmentSizeBytes(), loop, checkpointThread, clock);
         this.stateOffset = store.log()::endOffset;
         this.lastNanos = clock.nanoTime();
         this.lastLookNanos = lastNanos - LOOK_WHEN_FULL_NANOS;

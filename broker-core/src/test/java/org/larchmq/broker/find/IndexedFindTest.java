@@ -3,6 +3,7 @@ package org.larchmq.broker.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,5 +124,21 @@ class IndexedFindTest extends OrdersQueue {
         }
         assertThat(broker.shard.log().startOffset()).isGreaterThanOrEqualTo(end);
         assertFindsAll();
+    }
+
+    @Test
+    void indexingLeavesASlowDiskIdleMostOfTheTime() {
+        List<Runnable> steps = new ArrayList<>();
+        Indexer indexer = new Indexer(broker.shard.log(), 1 << 20, broker.loop, steps::add, clock);
+        indexer.safeUpTo(broker.shard.log().flushedOffset());
+        indexer.buildNow();
+        clock.advanceMillis(100);
+        steps.remove(0).run();
+        broker.run();
+
+        broker.advance(299);
+        assertThat(steps).isEmpty();
+        broker.advance(1);
+        assertThat(steps).hasSize(1);
     }
 }

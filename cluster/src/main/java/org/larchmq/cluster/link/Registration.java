@@ -13,6 +13,7 @@ import org.larchmq.message.ProtocolException;
  * @param storeId 0 until the broker belongs to its shard
  * @param groupPort of its JGroups channel; 0 while it has none
  * @param leaderEpoch the epoch in which it leads its shard; 0 if it does not
+ * @param metadataVersion kept up to date only by a leader, on its links
  */
 @NullMarked
 public record Registration(

@@ -83,8 +83,10 @@ final class Inbox {
         ReplicaId from = envelope.from();
         if (envelope.message() instanceof Message.Fetch fetch) {
             if (delayed.replace(from, envelope) != null) return; // only the newest request counts
+            long nowNanos = life.now();
+            if (life.shard() != null) pace.observeCommits(life.shard().shard().oldestUncommittedBatch(), nowNanos);
             long millis =
-                    pace.delayMillis(from, life.quorum().mark() - fetch.end().offset(), life.now());
+                    pace.delayMillis(from, life.quorum().mark() - fetch.end().offset(), nowNanos);
             if (millis > 0 && life.replicas().commitsWithout(from)) {
                 delayed.put(from, envelope);
                 loop.executeLater(() -> life.receive(delayed.remove(from)), millis);

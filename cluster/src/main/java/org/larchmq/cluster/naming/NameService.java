@@ -186,9 +186,12 @@ public final class NameService {
         isScheduled = false;
         if (isClosed) return;
         Registration self = self();
-        group.register(self);
+        // with the version, each change of the metadata would make every broker send to every other
+        Registration brief =
+                new Registration(shard, self.storeId(), self.broker(), self.groupPort(), self.leaderEpoch(), 0);
+        group.register(brief);
         List<ShardInfo> known = knownShards();
-        for (ShardLink link : List.copyOf(links)) link.announce(self, known);
+        for (ShardLink link : List.copyOf(links)) link.announce(self.isLeader() ? self : brief, known);
         routes = findRoutes(self);
         Set<String> wanted = expectsOtherShards() ? candidates(known) : Set.of();
         refusals.keySet().retainAll(wanted);

@@ -15,8 +15,14 @@ class CatchUpPaceTest {
 
     /** Lets a replica that needs 1 ms for each MiB gain 1,000 MiB, and returns the time when it has. */
     private static long millisAfterCatchingUp(CatchUpPace of, long fromMillis, long addedMebibytesPerSecond) {
+        return millisAfterCatchingUp(of, fromMillis, addedMebibytesPerSecond, 1);
+    }
+
+    private static long millisAfterCatchingUp(
+            CatchUpPace of, long fromMillis, long addedMebibytesPerSecond, long commitMillis) {
         long millis = fromMillis;
         for (long behind = CatchUpPace.NEAR_BYTES + 1_000 * MIB; behind > CatchUpPace.NEAR_BYTES; ) {
+            of.observeCommits(1 + millis / commitMillis, millis * MILLI);
             long took = 1 + of.delayMillis(REPLICA, behind, millis * MILLI);
             millis += took;
             assertThat(millis).as("it never catches up").isLessThan(1_000_000);
@@ -29,6 +35,18 @@ class CatchUpPaceTest {
     @ValueSource(longs = {0, 5, 50, 200, 800})
     void aReplicaGainsAtTheRateWhateverClientsAdd(long addedMebibytesPerSecond) {
         assertThat(millisAfterCatchingUp(pace, 0, addedMebibytesPerSecond)).isBetween(99_000L, 101_000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 20, 200})
+    void slowCommitsThrottleAReplicaWithoutStarvingIt(long addedMebibytesPerSecond) {
+        CatchUpPace adaptive = new CatchUpPace(100 * MIB);
+        long congested = millisAfterCatchingUp(adaptive, 0, addedMebibytesPerSecond, 200);
+        assertThat(congested).isBetween(60_000L, 81_000L);
+
+        adaptive.forget(REPLICA);
+        assertThat(millisAfterCatchingUp(adaptive, congested, addedMebibytesPerSecond) - congested)
+                .isBetween(10_000L, 14_000L);
     }
 
     @Test
