@@ -29,7 +29,7 @@ final class ClusterFront implements Front {
     private final Consumer<String> removed;
     private final Consumer<Throwable> ended;
     private Card leader;
-    private Runnable awaitingMetadata; // null unless a new shard leads here and has no copy yet
+    private Runnable recheck = () -> {};
 
     /** @param serving told which shard serves clients here; null for none. @param removed told why this broker is to stop */
     ClusterFront(
@@ -48,12 +48,13 @@ final class ClusterFront implements Front {
     @Override
     public void serve(ShardRuntime shard, Standing standing) {
         serving.accept(shard);
-        awaitingMetadata = null;
         Sharding sharding = shard.shard().sharding();
-        if (!sharding.directory().isMain() && sharding.metadata().version() == 0) {
-            awaitingMetadata = () -> serve(shard, standing);
-            endpoint.serve(new Serving.Nobody(
-                    "shard '" + sharding.directory().self() + "' is new and waits for shard 'main'"));
+        String obstacle = obstacle(sharding);
+        recheck = () -> {
+            if (!obstacle(sharding).equals(obstacle)) serve(shard, standing);
+        };
+        if (!obstacle.isEmpty()) {
+            endpoint.serve(new Serving.Nobody(obstacle));
             return;
         }
         ClusterView view = view(standing, Card::clientAddress);
@@ -62,9 +63,17 @@ final class ClusterFront implements Front {
                 shard.shard().door(), new UUID(standing.clusterId(), 0), view, view(standing, Card::tlsAddress)));
     }
 
-    /** Lets clients into a new shard, which now knows users and placement. */
+    /** Why a leader takes no clients; empty if it does. */
+    private static String obstacle(Sharding sharding) {
+        String shard = "shard '" + sharding.directory().self() + "'";
+        if (sharding.directory().isRetired()) return shard + " was removed from its cluster";
+        boolean isNew = !sharding.directory().isMain() && sharding.metadata().version() == 0;
+        return isNew ? shard + " is new and waits for shard 'main'" : "";
+    }
+
+    /** Lets clients into a new shard once it knows users and placement, and disconnects those of a removed one. */
     void metadataApplied() {
-        if (awaitingMetadata != null) awaitingMetadata.run();
+        recheck.run();
     }
 
     private static ClusterView view(Standing standing, Function<Card, String> port) {
@@ -80,7 +89,7 @@ final class ClusterFront implements Front {
     @Override
     public void follow(Standing standing) {
         leader = standing.leader();
-        awaitingMetadata = null;
+        recheck = () -> {};
         serving.accept(null);
         endpoint.serve(
                 standing.leader() == null

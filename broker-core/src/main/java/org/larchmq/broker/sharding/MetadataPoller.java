@@ -37,7 +37,7 @@ final class MetadataPoller {
     /** Call it only while the local version is committed, because a poll says so. */
     void poll() {
         MetadataRecords records = core.state().metadata();
-        if (ShardRecords.isRetired(records, directory.storeId())) return;
+        if (directory.isRetired()) return;
         long main = directory.shard(ShardInfo.MAIN).map(ShardInfo::storeId).orElse(ShardNetwork.ANY_STORE);
         // another store of main answers only if it has replaced the recorded one
         long target = directory.leader(ShardInfo.MAIN).isPresent() ? main : ShardNetwork.ANY_STORE;

@@ -39,7 +39,7 @@ public final class ShardDirectory {
 
     /** Whether there are several shards. False on a standalone broker, also if it runs on a shard's backup. */
     public boolean isSharded() {
-        return shards.size() > 1;
+        return shards.size() > 1 || !shards.get(0).name().equals(self()); // a removed shard is not the whole cluster
     }
 
     /** Whether a standalone broker runs on a shard's data, so that the other shards exist but are not listed. */
@@ -67,6 +67,11 @@ public final class ShardDirectory {
     /** Adds a listener for changes of shards, addresses and leaders. */
     public void onChange(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /** Whether the local shard has been removed or replaced. */
+    public boolean isRetired() {
+        return ShardRecords.isRetired(records, self.storeId());
     }
 
     long storeId() {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.state.MetadataRecords;
@@ -35,7 +36,8 @@ public final class ShardRegistry {
     private final Map<String, ShardInfo> applicants = new TreeMap<>();
 
     private final Map<String, List<String>> differingSettings = new HashMap<>();
-    private boolean isDisowned;
+    /** The last shard that has expected another store as main. */
+    private @Nullable ShardInfo orphan;
 
     ShardRegistry(
             Foundation core,
@@ -81,10 +83,10 @@ public final class ShardRegistry {
 
     public List<ShardStatus> status() {
         List<ShardStatus> all = new ArrayList<>();
-        for (ShardInfo shard : directory.shards()) {
+        for (ShardInfo shard : directory.isSharded() ? directory.shards() : List.of(directory.current())) {
             String name = shard.name();
             boolean awaitsReplacement = name.equals(directory.self())
-                    ? isDisowned || shard.storeId() != directory.storeId()
+                    ? hasOrphan() || shard.storeId() != directory.storeId()
                     : applicant(name).isPresent();
             all.add(new ShardStatus(
                     shard,
@@ -94,6 +96,10 @@ public final class ShardRegistry {
                     awaitsReplacement));
         }
         return all;
+    }
+
+    private boolean hasOrphan() {
+        return orphan != null && network.leader(orphan.name(), orphan.storeId()).isPresent();
     }
 
     private Optional<ShardInfo> applicant(String name) {
@@ -120,7 +126,7 @@ public final class ShardRegistry {
      */
     public CompletableFuture<Void> replace(String name, boolean force) {
         if (name.equals(ShardInfo.MAIN) && directory.isMain())
-            return recovery.takeOver(directory.storeId(), force).thenRun(() -> isDisowned = false);
+            return recovery.takeOver(directory.storeId(), force).thenRun(() -> orphan = null);
         metadata.checkChangeable();
         ShardInfo next = applicant(name)
                 .orElseThrow(() -> refusal("no restored store of shard '" + name
@@ -180,8 +186,8 @@ public final class ShardRegistry {
         String problem = "the running shard 'main' is not the store that shard '"
                 + poll.shard().name()
                 + "' belongs to. Remedy: if main was restored or created anew, run 'larchmq shard replace main'";
-        if (!isDisowned) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
-        isDisowned = true;
+        if (orphan == null) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
+        orphan = poll.shard();
         throw refusal(problem);
     }
 

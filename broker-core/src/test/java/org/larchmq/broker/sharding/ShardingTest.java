@@ -183,6 +183,7 @@ class ShardingTest {
                 .isTrue();
         assertThat(call("b", "main")).isInstanceOf(CallResult.Unavailable.class);
         assertThat(on("main").directory().isSharded()).isFalse();
+        assertThat(on("b").directory().isSharded()).isTrue();
     }
 
     private CallResult call(String from, String to) {

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.util.UUID;
@@ -117,5 +118,19 @@ class DiscoveryTest {
         } finally {
             DriverManager.deregisterDriver(incomplete);
         }
+    }
+
+    @Test
+    void shardsWithoutSeedsFindEachOthersLeadersThroughJGroups() {
+        Extras discovered = with(database("shards"), true);
+        TestMember main = members.start(Options.first(), discovered);
+        TestMember first = members.beginShard("b", Options.first(), discovered);
+        main.awaitLeaderOf("b", first);
+        TestMember second = members.beginShard("b", Options.first(), discovered);
+        TestMembers.settled(List.of(first, second));
+
+        assertThat(first.decided("move " + second.id())).startsWith("done=");
+
+        main.awaitLeaderOf("b", second);
     }
 }

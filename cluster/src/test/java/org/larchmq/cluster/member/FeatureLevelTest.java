@@ -2,6 +2,7 @@ package org.larchmq.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -50,5 +51,14 @@ class FeatureLevelTest {
                 .contains(refusal);
         c.stop();
         assertThat(members.begin(c.options, Extras.ofLevel(1)).refusal()).contains(refusal, "Remedy: install");
+    }
+
+    @Test
+    void aShardNeedsTheUpgrade() throws Exception {
+        TestMember main = restart(members.start(Options.first(), Extras.ofLevel(1)), 2);
+        TestMembers.leaderOf(List.of(main));
+
+        assertThat(members.beginShard("b", Options.joining(main), Extras.NONE).refusal())
+                .contains("adding a shard needs feature level 2", "larchmq cluster upgrade");
     }
 }

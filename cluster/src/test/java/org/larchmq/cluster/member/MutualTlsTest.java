@@ -108,4 +108,17 @@ class MutualTlsTest {
             for (Socket socket : strangers) socket.close();
         }
     }
+
+    @Test
+    void onlyAMembersCertificateAddsAShard() throws Exception {
+        TestMember main = members.start(Options.first(), with(one));
+        TestMember shard = members.beginShard("b", Options.joining(main), with(two));
+        assertThat(members.beginShard("c", Options.joining(main), with(client)).refusal())
+                .contains("does not accept the certificate");
+        assertThat(members.beginShard("c", Options.joining(main), Extras.NONE).refusal())
+                .contains("speak TLS only");
+
+        main.awaitLeaderOf("b", shard);
+        shard.awaitLeaderOf("main", main);
+    }
 }

@@ -30,6 +30,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.broker.shard.ShardRuntime;
 import org.larchmq.broker.shard.SimulatedClient;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.group.GroupSettings;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.News;
@@ -126,6 +127,10 @@ final class TestMember implements Front, AutoCloseable {
     }
 
     TestMember(Options options, Extras extras) {
+        this(options, extras, ShardInfo.MAIN);
+    }
+
+    TestMember(Options options, Extras extras, String shard) {
         this.options = options;
         clock = new TestClock(options.aheadMillis());
         BrokerSettings.Store store = new BrokerSettings.Store(
@@ -146,7 +151,8 @@ final class TestMember implements Front, AutoCloseable {
                 4,
                 ClusterSettings.DEFAULT_CATCH_UP_RATE_BYTES,
                 extras.reach(),
-                extras.group());
+                extras.group(),
+                shard);
         Workplace place = new Workplace(
                 options.disk(), clock, Randomness.secure(), shardLoop, threads.get(0), threads.get(1), threads.get(2));
         member = new Member(cluster, settings, place, loop, this);
@@ -279,6 +285,16 @@ final class TestMember implements Front, AutoCloseable {
 
     Card card() {
         return loop.submit(member.replica()::card).syncUninterruptibly().getNow();
+    }
+
+    /** Waits until it is linked to the leader of a shard at some broker. */
+    void awaitLeaderOf(String shard, TestMember leader) {
+        await(
+                "it has found the leader of " + shard,
+                () -> loop.submit(member::shards).syncUninterruptibly().getNow().stream()
+                        .filter(status -> status.shard().name().equals(shard))
+                        .flatMap(status -> status.leader().stream())
+                        .anyMatch(found -> found.broker().clusterAddress().equals(leader.address())));
     }
 
     int epoch() {

@@ -14,6 +14,13 @@ final class TestMembers implements AutoCloseable {
         return members.get(members.size() - 1);
     }
 
+    /** Begins a broker with --shard and --bootstrap. */
+    TestMember beginShard(String shard, Options options, Extras extras) {
+        members.add(new TestMember(
+                options, new Extras(extras.tls(), extras.reach(), extras.group(), extras.featureLevel(), true), shard));
+        return members.get(members.size() - 1);
+    }
+
     TestMember start(Options options, Extras extras) {
         TestMember member = begin(options, extras);
         member.awaitJoined();

@@ -17,6 +17,7 @@ import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Mechanism;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.scram.ScramVerifier;
@@ -37,6 +38,10 @@ class ClusterRulesTest {
 
     /** Starts a broker whose users file knows one user. */
     private void start(String user) throws BrokerStartException {
+        start(user, ShardInfo.MAIN, brokers.isEmpty());
+    }
+
+    private void start(String user, String shard, boolean bootstrap) throws BrokerStartException {
         Path data = directory.resolve(user);
         Path file = data.resolve("users.yaml");
         new UsersFile(file).change(rules -> with(rules, user)).join();
@@ -53,8 +58,8 @@ class ClusterRulesTest {
                 .with(BrokerSettings.Network.DEFAULT.withPort(0))
                 .with(new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 1, 300, 1 << 20, 0))
                 .with(security);
-        brokers.add(
-                Broker.startMember(settings, new ClusterSettings("test", seeds.isEmpty(), seeds, 0, 3, 8), port -> {}));
+        brokers.add(Broker.startMember(
+                settings, new ClusterSettings("test", bootstrap, seeds, 0, 3, 8).withShard(shard), port -> {}));
     }
 
     private static AccessRules with(AccessRules rules, String user) {
@@ -104,5 +109,24 @@ class ClusterRulesTest {
         connect("late").close();
         SecuredBroker.await(() ->
                 securities.stream().allMatch(each -> each.rules().equals(with(AccessRules.FRESH, "late"))));
+    }
+
+    @Test
+    void aUserOfMainLogsInToAnotherShardThatHasRestartedWithoutMain() throws Exception {
+        start("first");
+        start("second", "b", true);
+        securities.get(0).change(rules -> with(rules, "late")).join();
+        SecuredBroker.await(
+                () -> securities.get(1).rules().equals(securities.get(0).rules()));
+        assertThatThrownBy(() ->
+                        securities.get(1).change(rules -> with(rules, "x")).join())
+                .hasMessageContaining("changed on shard 'main'");
+
+        brokers.forEach(Broker::close);
+        securities.remove(1).close();
+        start("second", "b", false);
+
+        connect("late").close();
+        assertThatThrownBy(() -> connect("second")).isInstanceOf(JMSSecurityRuntimeException.class);
     }
 }
