@@ -189,7 +189,10 @@ public final class ShardLink extends SimpleChannelInboundHandler<ByteBuf> {
             case ALIVE -> {}
             case SHARD -> readAnnouncement(in);
             case CALL -> readCall(in);
-            case RESULT -> complete(in.getLong(), readResult(in));
+            case RESULT -> {
+                if (peer == null) throw new BadMessage("it replies without a registration", null);
+                complete(in.getLong(), readResult(in));
+            }
             case REFUSED ->
                 refused("the broker at " + dialed + " accepts no connection from a shard: "
                         + Refusal.decode(in).why()

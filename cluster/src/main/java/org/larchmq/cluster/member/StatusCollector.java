@@ -2,6 +2,7 @@ package org.larchmq.cluster.member;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.cluster.link.Card;
@@ -46,7 +47,7 @@ final class StatusCollector {
                 view.serves(),
                 standing.leader() == null ? "" : standing.leader().address(),
                 Optional.ofNullable(view.life()).map(Life::replicas).map(StatusCollector::logState),
-                view.serves() ? view.life().quorum().mark() : 0,
+                view.serves() ? Objects.requireNonNull(view.life()).quorum().mark() : 0,
                 standing.members().stream().map(SharedSettings::of).anyMatch(SharedSettings::isFlushAsync),
                 standing.missing(),
                 brokers());
@@ -65,7 +66,7 @@ final class StatusCollector {
             unreachable.remove(card.replica());
         }
         for (ReplicaId id : unreachable) {
-            String address = view.life().replicas().address(id);
+            String address = Objects.requireNonNull(view.life()).replicas().address(id);
             brokers.add(new ReplicaStatus(
                     id.toString(),
                     address,

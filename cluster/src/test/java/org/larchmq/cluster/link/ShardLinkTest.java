@@ -63,6 +63,7 @@ class ShardLinkTest {
         End caller = new End();
         End callee = new End();
         caller.link.announce(PEER, List.of());
+        callee.link.announce(PEER, List.of());
         List<CallResult> sent = List.of(
                 new CallResult.Refused(ErrorCode.DISK_FULL, "a"),
                 new CallResult.Unavailable("b", true),

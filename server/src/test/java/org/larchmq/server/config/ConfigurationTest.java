@@ -104,6 +104,7 @@ class ConfigurationTest {
         texts.put("transactional.undecided", "keep");
         texts.put("transactional.max", "54");
         texts.put("cluster.name", "shop");
+        texts.put("cluster.shard", "east");
         texts.put("cluster.seeds", "a:1, b:2");
         texts.put("cluster.port", "61");
         texts.put("cluster.advertise", "c:3");
@@ -174,7 +175,8 @@ class ConfigurationTest {
                         62,
                         64 << 20,
                         new Reach("c:3", "d", List.of("a", "*.b")),
-                        new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g")))));
+                        new GroupSettings(63, "dns:e", "f", Password.inFile(Path.of("/g"))),
+                        "east"));
         assertThat(settings.destinations().createOnFirstUse()).isFalse();
         assertThat(configuration.anonymousAllowed()).isFalse();
         assertThat(configuration.security(DATA))
