@@ -35,7 +35,9 @@ public record ShardQuery(Kind kind, String subject, List<PlacementRule> proposed
         /** Is a durable subscription in use? */
         SUBSCRIPTION_USE,
         /** Does a durable subscription correspond to its definition? */
-        SUBSCRIPTION_STATE
+        SUBSCRIPTION_STATE,
+        /** On which topic does a shared non-durable subscription have consumers? */
+        SHARED_TOPIC
     }
 
     public ShardQuery(Kind kind, String subject) {

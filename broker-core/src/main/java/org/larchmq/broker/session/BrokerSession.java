@@ -154,7 +154,10 @@ public interface BrokerSession {
     /** Like {@link #openDestination}, for sends that were routed with {@link org.larchmq.routing.Route#version}. */
     void openRouted(int requestId, DestinationKind kind, String name, long routeVersion);
 
-    /** On main: creates or replaces a durable subscription on all of its shards, after one has answered SUBSCRIPTION_UNKNOWN. */
+    /**
+     * On main: creates or replaces a durable subscription on all of its shards, after one has answered SUBSCRIPTION_UNKNOWN. For a
+     * shared non-durable one, on a shard where a consumer has just attached: checks that no shard has the name with another topic.
+     */
     void defineSubscription(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms);
 
     // ---- destinations

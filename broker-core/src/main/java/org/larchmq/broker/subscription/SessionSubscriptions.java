@@ -43,6 +43,11 @@ public final class SessionSubscriptions {
 
     public void define(int requestId, ConsumerRequest.Source source, ConsumerRequest.Terms terms) {
         handle(requestId, () -> {
+            if (terms.shared() && !terms.durable()) {
+                var name = new SubscriptionName(client.subscriptionOwner(terms.global()), terms.name());
+                answerWhenDone(requestId, coordinator.checkSharedName(name), () -> {});
+                return;
+            }
             topology.subscriptions().checkDefinition(client, source, terms);
             SubscriptionDefinition wanted = SubscriptionDefinition.of(client, source, terms);
             authorizer.checkUse(wanted);

@@ -69,6 +69,11 @@ public final class SubscriptionCoordinator {
         this.ownership = topology.ownership();
         this.queries = queries;
         ownership.onDefinitionChanged(this::resume);
+        queries.serve(ShardQuery.Kind.SHARED_TOPIC, (query, reply) -> {
+            SubscriptionName name = SubscriptionName.ofKey(query.subject());
+            reply.accept(ShardReport.CLEAR.withItems(subscriptions.topicOfShared(name.owner(), name.name()).stream()
+                    .toList()));
+        });
     }
 
     /** Resumes the transitions of an earlier leader. */
@@ -81,6 +86,27 @@ public final class SubscriptionCoordinator {
         Request request = new Request(wanted.name());
         request.run(() -> request.define(wanted, authorizer));
         return request.result;
+    }
+
+    /**
+     * Fails if a shared non-durable subscription that is active on this shard has another topic on a reachable one
+     * (specification 8.3.2). Consumers attach first and ask then, so two that race cannot both succeed. Works on any shard.
+     */
+    CompletableFuture<Long> checkSharedName(SubscriptionName name) {
+        String topic = subscriptions
+                .topicOfShared(name.owner(), name.name())
+                .orElseThrow(() -> new ProtocolException(
+                        ErrorCode.SUBSCRIPTION_UNKNOWN, "the shared " + name + " has no consumer on this shard"));
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        queries.ask(
+                ownership.routes().shardNames(), new ShardQuery(ShardQuery.Kind.SHARED_TOPIC, name.key()), report -> {
+                    if (report.items().stream().allMatch(topic::equals)) result.complete(0L);
+                    else
+                        result.completeExceptionally(new ProtocolException(
+                                ErrorCode.SUBSCRIPTION_IN_USE,
+                                "the shared " + name + " is in use: it has another topic"));
+                });
+        return result;
     }
 
     /** Deletes a defined subscription on all of its shards, and returns how many messages it had. */

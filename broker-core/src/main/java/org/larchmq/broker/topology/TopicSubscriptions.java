@@ -1,6 +1,7 @@
 package org.larchmq.broker.topology;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
@@ -139,6 +140,13 @@ public final class TopicSubscriptions {
                 .flatMap(topic -> topic.subscriptions().stream())
                 .filter(Subscription::isDurable)
                 .toList();
+    }
+
+    /** Returns the topic of a shared non-durable subscription that has consumers. */
+    public Optional<String> topicOfShared(String owner, String name) {
+        return Optional.ofNullable(state.findSubscription(false, owner, name))
+                .filter(found -> dispatcher.feed(found).hasConsumers())
+                .map(found -> found.destination().name());
     }
 
     /** Validates a request for a durable subscription whose topic may be on other shards. */

@@ -87,6 +87,7 @@ final class ConsumerAttachments {
         var made = new ConsumerAttachments(session, request, tracked);
         try {
             made.attachToReachable();
+            if (request.kind() == ConsumerRequest.Kind.SHARED) made.checkSharedName();
             if (tracked || made.partitions.all().stream().noneMatch(ConsumerInbox::isTrackingAdvised)) {
                 made.grantCredit();
                 return made;
@@ -118,6 +119,18 @@ final class ConsumerAttachments {
                 || !routes.equals(connection.shards().routes()));
         if (partitions.all().size() != readers(routes).size())
             connection.follower().wake();
+    }
+
+    /** The name may be in use for a topic on shards that this consumer does not read. */
+    private void checkSharedName() throws JMSException {
+        if (partitions.all().size() >= connection.shards().routes().shardNames().size()) return;
+        session.shards()
+                .of(partitions.all().get(0))
+                .shard()
+                .link()
+                .callOrThrow(
+                        connection.options().requestTimeoutMillis(),
+                        (id, out) -> request.frame(id, 0, 0).encodeAsDefinition(out));
     }
 
     /** Returns false if the shard is down. */
