@@ -151,7 +151,9 @@ final class ShardConnection {
     }
 
     private void lost(Transport transport, JMSException why) {
-        if (connection.isClosed() || !transport.equals(link.transport())) return;
+        if (!transport.equals(link.transport())) return;
+        if (connection.shards().isClosing()) failWaitingCalls();
+        if (connection.isClosed() || (link.reconnects() && link.end() != null)) return;
         if (!connection.shards().survivesLossOf(this)) {
             connection.giveUp(why);
             return;
@@ -243,10 +245,15 @@ final class ShardConnection {
                 || deliveries.nonDurableTopics().stream().anyMatch(this::hasPartitionOf);
     }
 
-    /** Fails the calls that wait for this shard, because the connection is closing or has ended. */
+    /** Gives up a shard that is down, because the connection is closing. */
     void stopRestoring() {
-        link.suspend(JmsErrors.closed("connection"));
+        failWaitingCalls();
         reconnector.stop();
+    }
+
+    private void failWaitingCalls() {
+        link.suspend(JmsErrors.closed("connection"));
+        for (SessionParts session : sessions) session.sender().over();
     }
 
     void close(CloseTime time) {

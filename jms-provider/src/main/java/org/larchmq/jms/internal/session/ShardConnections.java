@@ -211,10 +211,7 @@ final class ShardConnections {
     /** Whether the connection goes on although this shard's transport is lost. */
     boolean survivesLossOf(ShardConnection shard) {
         Link link = shard.link();
-        if (isClosing) {
-            link.suspend(JmsErrors.closed("connection"));
-            return isAnyConnected();
-        }
+        if (isClosing) return isAnyConnected();
         return link.failsOver() || link.reconnects() && isAnyConnected() && !shard.hasVolatileState();
     }
 
@@ -235,6 +232,10 @@ final class ShardConnections {
     /** From now on a lost shard is not dialled again. */
     void beginClosing() {
         isClosing = true;
+    }
+
+    boolean isClosing() {
+        return isClosing;
     }
 
     /** Ends all links for good. Returns false if that has happened before. */

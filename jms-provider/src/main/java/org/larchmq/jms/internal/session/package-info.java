@@ -6,7 +6,8 @@
  * receive, transaction, link. Threads: the application's code runs in the caller's thread, in the session's dispatch
  * thread ({@code ListenerDispatcher}), or in its completion thread.
  *
- * <p>Start reading at {@link org.larchmq.jms.internal.session.LarchSession}, then {@code SessionParts} (what a session
- * consists of), {@code SessionCore} and {@code ConnectionLife}.
+ * <p>Start reading at {@link org.larchmq.jms.internal.session.LarchSession}, then {@code SessionCore} (what a session's shards
+ * share), {@code SessionParts} (what it has on each), {@code ConnectionLife} and {@code ShardConnection}. {@code RoutingSender}
+ * and {@code ConsumerAttachments} choose the shards.
  */
 package org.larchmq.jms.internal.session;
