@@ -40,8 +40,10 @@ public abstract class AgainstBroker {
     @RegisterExtension
     static final QpidJms QPID = new QpidJms();
 
-    /** New brokers that the tests use in place of that one; see tck-runner/cluster. */
-    private static final String ELSEWHERE = System.getProperty("conformance.uri");
+    /** New brokers that the tests use in place of that one; see tck-runner/cluster and ShardedConformanceTest. */
+    private static String elsewhere() {
+        return System.getProperty("conformance.uri");
+    }
 
     private static int lastName;
 
@@ -64,12 +66,12 @@ public abstract class AgainstBroker {
 
     protected static ConnectionFactory factory() {
         if (QpidJms.IS_SELECTED) return QPID.factory("");
-        return ELSEWHERE == null ? BROKER.connectionFactory() : new LarchConnectionFactory(ELSEWHERE);
+        return elsewhere() == null ? BROKER.connectionFactory() : new LarchConnectionFactory(elsewhere());
     }
 
     /** Where the broker of the class listens. */
     protected static String uri() {
-        return ELSEWHERE == null ? BROKER.uri() : ELSEWHERE;
+        return elsewhere() == null ? BROKER.uri() : elsewhere();
     }
 
     /** Options as in a URI, such as {@code prefetch=0&clientId=x}. */

@@ -41,6 +41,7 @@ public final class FakeBroker implements AutoCloseable {
     private final ServerSocket server;
     private final Set<FrameType> answered = Collections.synchronizedSet(EnumSet.of(
             FrameType.OPEN_DESTINATION,
+            FrameType.OPEN_ROUTED,
             FrameType.CREATE_CONSUMER,
             FrameType.CLOSE_CONSUMER,
             FrameType.DRAIN,
@@ -52,7 +53,7 @@ public final class FakeBroker implements AutoCloseable {
     private int maxMessageBytes = 1 << 20;
     private int sendWindowBytes = 1 << 20;
     private int heartbeatMillis;
-    private int protocolVersion = Protocol.VERSION;
+    private volatile int protocolVersion = Protocol.VERSION;
     private int compressions;
     private long clockBehindMillis;
     private volatile ClusterView cluster = ClusterView.ALONE;
@@ -76,6 +77,11 @@ public final class FakeBroker implements AutoCloseable {
 
     public FakeBroker() throws IOException {
         server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    FakeBroker speaks(int version) {
+        protocolVersion = version;
+        return this;
     }
 
     FakeBroker sendWindow(int bytes) {
