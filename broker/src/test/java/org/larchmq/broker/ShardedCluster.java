@@ -19,6 +19,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.broker.sharding.ShardInfo;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.cluster.member.Reach;
 import org.larchmq.cluster.status.ReplicaStatus;
 import org.larchmq.protocol.connection.ProtocolPort;
 
@@ -33,6 +34,8 @@ public final class ShardedCluster implements AutoCloseable {
     private final Supplier<List<ProtocolPort>> protocolPorts;
     private final List<Replica> replicas = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    private UnaryOperator<String> clientAddresses = shard -> "";
 
     private static final class Replica {
         final String shard;
@@ -92,10 +95,32 @@ public final class ShardedCluster implements AutoCloseable {
         try {
             replica.broker = startBroker(
                     replica.data,
-                    new ClusterSettings("test", bootstrap, seeds, 0, replica.shardSize, 8).withShard(replica.shard));
+                    advertised(new ClusterSettings("test", bootstrap, seeds, 0, replica.shardSize, 8)
+                            .withShard(replica.shard)));
         } catch (BrokerStartException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
+    }
+
+    /** Sets cluster.advertiseToClients by shard, to put a proxy in front of each. Call it before adding shards. */
+    public ShardedCluster advertising(UnaryOperator<String> addressOfShard) {
+        clientAddresses = addressOfShard;
+        return this;
+    }
+
+    private ClusterSettings advertised(ClusterSettings base) {
+        Reach reach = new Reach("", clientAddresses.apply(base.shard()), List.of());
+        return new ClusterSettings(
+                base.name(),
+                base.bootstrap(),
+                base.seeds(),
+                base.port(),
+                base.replicas(),
+                base.keepForReplicas(),
+                base.catchUpRateBytes(),
+                reach,
+                base.group(),
+                base.shard());
     }
 
     /** Starts a broker with this cluster's settings. The caller closes it. */

@@ -1,11 +1,13 @@
 package org.larchmq.jms;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.larchmq.wire.FrameType;
 
 /** A wire between client and broker that can be cut, or lose what goes one way, or spoil it, at any moment. */
 final class CutWire implements AutoCloseable {
@@ -31,6 +36,13 @@ final class CutWire implements AutoCloseable {
     private volatile byte[] marker;
     private volatile String unanswered;
     private volatile int spoiledBefore;
+    private volatile Tap tap;
+
+    /** Sees each request frame, from its type on, before the broker does. */
+    interface Tap {
+        /** Returns what to run before the connection's next REPLY is passed on; null for nothing. */
+        Runnable request(ByteBuffer frame);
+    }
 
     CutWire(int brokerPort) throws IOException {
         this.brokerPort = brokerPort;
@@ -134,10 +146,43 @@ final class CutWire implements AutoCloseable {
             broker.setTcpNoDelay(true);
             sockets.add(client);
             sockets.add(broker);
-            start(() -> pump(client, broker, true));
-            start(() -> pump(broker, client, false));
+            if (tap == null) {
+                start(() -> pump(client, broker, true));
+                start(() -> pump(broker, client, false));
+            } else {
+                AtomicReference<Runnable> beforeReply = new AtomicReference<>();
+                start(() -> pumpFrames(client, broker, frame -> beforeReply.compareAndSet(null, tap.request(frame))));
+                start(() -> pumpFrames(broker, client, frame -> {
+                    if (frame.get(0) == FrameType.REPLY.code() && beforeReply.get() != null)
+                        beforeReply.getAndSet(null).run();
+                }));
+            }
         } catch (IOException e) {
             client.close(); // no broker there
+        }
+    }
+
+    /** Passes whole frames on new connections, which can then only be cut. */
+    void tap(Tap next) {
+        tap = next;
+    }
+
+    private static void pumpFrames(Socket from, Socket to, Consumer<ByteBuffer> before) {
+        try (from;
+                to;
+                DataInputStream in = new DataInputStream(from.getInputStream())) {
+            while (true) {
+                byte[] frame = new byte[in.readInt()];
+                in.readFully(frame);
+                before.accept(ByteBuffer.wrap(frame));
+                to.getOutputStream()
+                        .write(ByteBuffer.allocate(Integer.BYTES + frame.length)
+                                .putInt(frame.length)
+                                .put(frame)
+                                .array());
+            }
+        } catch (IOException e) {
+            // cut
         }
     }
 

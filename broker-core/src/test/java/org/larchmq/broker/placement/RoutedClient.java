@@ -91,6 +91,7 @@ public abstract class RoutedClient {
         if (--blindSteps <= 0) links.values().forEach(link -> adopt(link.client.routes));
         work();
         for (Link link : links.values()) {
+            if (link.isLost()) continue;
             link.client.session.confirmRoutes(routes.version());
             while (!link.outbound.isEmpty() && !shards.oneIn(5))
                 link.outbound.remove().run();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,7 +69,9 @@ class CrossShardTransactionsTest {
         }
 
         SimulatedClient connect(String user) {
-            return broker.connectAs(user);
+            SimulatedClient connected = broker.connectAs(user).opensItself();
+            connected.session.followRoutes();
+            return connected;
         }
 
         void losePower() {
@@ -77,7 +80,10 @@ class CrossShardTransactionsTest {
         }
 
         int queue() {
-            return client.queue(name);
+            long version = broker.shard.door().routes().route(name).version();
+            return (int) broker.answer(then ->
+                            client.session.openRouted(client.request(then), DestinationKind.QUEUE, name, version))
+                    .value();
         }
 
         Reply step(CrossShardRequest request) {
@@ -109,6 +115,12 @@ class CrossShardTransactionsTest {
                     .map(SimulatedClient.Delivery::messageSequence)
                     .toList();
         }
+    }
+
+    @BeforeEach
+    void placeQueueB() {
+        main.broker.shard.administrator().submit(admin -> admin.placement().set("b", List.of("b"), null, false, false));
+        network.advance(3_000);
     }
 
     private void prepare(Work ofB) {
