@@ -20,6 +20,7 @@
     <artemis.version>2.40.0</artemis.version>
     <!-- -Dskip.wildfly=true leaves a server out -->
     <skip.wildfly>false</skip.wildfly>
+    <skip.wildfly.shards>${skip.wildfly}</skip.wildfly.shards>
     <skip.glassfish>false</skip.glassfish>
     <skip.openliberty>false</skip.openliberty>
     <!-- only SpeedRun needs it -->
@@ -119,6 +120,14 @@
               <skip>${skip.wildfly}</skip>
               <reportNameSuffix>wildfly</reportNameSuffix>
               <systemPropertyVariables><server>wildfly</server></systemPropertyVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>wildfly-shards</id><phase>integration-test</phase><goals><goal>test</goal></goals>
+            <configuration>
+              <skip>${skip.wildfly.shards}</skip>
+              <reportNameSuffix>wildfly-shards</reportNameSuffix>
+              <systemPropertyVariables><server>wildfly</server><sharded>true</sharded></systemPropertyVariables>
             </configuration>
           </execution>
           <execution>

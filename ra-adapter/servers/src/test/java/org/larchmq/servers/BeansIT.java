@@ -124,6 +124,25 @@ class BeansIT {
         assertEquals(1, rows("COMMITTED"));
     }
 
+    /** On a sharded cluster, the queues are on different shards. */
+    @Test
+    void aTransactionSpansManyQueuesInOneOrTwoPhases() throws Exception {
+        createTable("SPREAD");
+        for (String outcome : new String[] {"rollback", "one phase", "two phases"}) {
+            transaction().begin();
+            for (int i = 0; i < 12; i++) send("spread" + i, outcome, "green");
+            if (outcome.equals("two phases")) sendAndInsert("SPREAD");
+            if (outcome.equals("rollback")) transaction().rollback();
+            else transaction().commit();
+        }
+        for (String expected : new String[] {"one phase", "two phases"}) {
+            transaction().begin();
+            for (int i = 0; i < 12; i++) assertEquals(expected, receive("spread" + i, MILLIS));
+            transaction().commit();
+        }
+        assertEquals(1, rows("SPREAD"));
+    }
+
     /** Returns what others see now. */
     private String receiveOutside(String queue) throws NamingException {
         ConnectionFactory plain = InitialContext.doLookup("jms/plain");

@@ -9,6 +9,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,8 +27,7 @@ import org.larchmq.wire.FrameType;
 public final class FrameGate implements AutoCloseable {
     private static final int HEADER_BYTES = 4;
 
-    private final ServerSocket listener;
-    private final int brokerPort;
+    private final List<ServerSocket> listeners = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicReference<Trap> trap = new AtomicReference<>();
@@ -52,17 +53,11 @@ public final class FrameGate implements AutoCloseable {
         }
     }
 
-    public FrameGate(int brokerPort) {
-        this.brokerPort = brokerPort;
-        try {
-            listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        threads.execute(this::accept);
-    }
-
-    public int port() {
+    /** Opens a port that leads to a broker, and returns it. */
+    int open(int brokerPort) throws IOException {
+        ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        listeners.add(listener);
+        threads.execute(() -> accept(listener, brokerPort));
         return listener.getLocalPort();
     }
 
@@ -83,18 +78,18 @@ public final class FrameGate implements AutoCloseable {
         return stopped;
     }
 
-    private void accept() {
+    private void accept(ServerSocket listener, int brokerPort) {
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
-                connect(client);
+                connect(client, brokerPort);
             } catch (IOException e) {
                 // closed, or there is no broker now
             }
         }
     }
 
-    private void connect(Socket client) throws IOException {
+    private void connect(Socket client, int brokerPort) throws IOException {
         try {
             Socket broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
             client.setTcpNoDelay(true);
@@ -156,7 +151,7 @@ public final class FrameGate implements AutoCloseable {
     @Override
     public void close() {
         try {
-            listener.close();
+            for (ServerSocket listener : listeners) listener.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -17,13 +17,13 @@ public final class TestBed implements AutoCloseable {
     private final ApplicationServer server;
 
     private TestBed(String name, boolean hasGate) throws IOException {
-        directory = RUNS.resolve(name);
+        directory = RUNS.resolve(BrokerProcess.IS_SHARDED ? name + "-shards" : name);
         delete(directory);
         Files.createDirectories(directory);
-        broker = new BrokerProcess(directory.resolve("broker"));
-        gate = new FrameGate(broker.port());
+        gate = new FrameGate();
+        broker = new BrokerProcess(directory.resolve("broker"), gate);
         server = ApplicationServer.named(
-                name, SERVERS, directory.resolve("server"), hasGate ? gate.port() : broker.port());
+                name, SERVERS, directory.resolve("server"), hasGate ? broker.gatePort() : broker.port());
     }
 
     /** Returns when applications can be deployed. @param name of a server */
