@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * full disk dies with SIGBUS. Never interrupt a thread that is inside: java.nio would close its file.
  */
 public final class NioDisk implements Disk {
-    private static final Logger LOG = LoggerFactory.getLogger(NioDisk.class);
 
     private static final int LOCK_RETRIES = 10;
     private static final long LOCK_RETRY_NANOS = 30_000_000;
@@ -77,10 +76,10 @@ public final class NioDisk implements Disk {
         try {
             return Optional.of(Files.getFileStore(root));
         } catch (IOException e) {
-            LOG.info(
-                    "The file system of {} is not found among the mounted ones ({}); its size is asked for by path",
-                    root,
-                    e.getMessage());
+            log().info(
+                            "The file system of {} is not found among the mounted ones ({}); its size is asked for by path",
+                            root,
+                            e.getMessage());
             return Optional.empty();
         }
     }
@@ -154,7 +153,7 @@ public final class NioDisk implements Disk {
         try {
             sync(directory);
         } catch (StoreException e) {
-            LOG.debug("The directory {} was not flushed", directory, e);
+            log().debug("The directory {} was not flushed", directory, e);
         }
     }
 
@@ -243,10 +242,10 @@ public final class NioDisk implements Disk {
             }
             if (readOnly) return channel;
             if (!LockText.isWhole(readText(channel))) {
-                LOG.warn(
-                        "LMQ122 A lock file is corrupt: a sign of a failing disk, or of a power loss; nothing"
-                                + " depends on it [file={} offset=0]",
-                        file);
+                log().warn(
+                                "LMQ122 A lock file is corrupt: a sign of a failing disk, or of a power loss; nothing"
+                                        + " depends on it [file={} offset=0]",
+                                file);
             }
             writeHolder(channel);
             if (canOpenDirectories(root)) reserve.keep(); // a broker begins to run here
@@ -277,7 +276,7 @@ public final class NioDisk implements Disk {
             return Optional.of(
                     UUID.fromString(Files.readString(Path.of(BOOT_ID)).strip()));
         } catch (IOException | IllegalArgumentException e) {
-            LOG.debug("This system has no boot id in {}", BOOT_ID, e);
+            log().debug("This system has no boot id in {}", BOOT_ID, e);
             return Optional.empty();
         }
     }
@@ -347,5 +346,10 @@ public final class NioDisk implements Disk {
     @FunctionalInterface
     private interface IoAction {
         void run() throws IOException;
+    }
+
+    /** Looked up on use: commands that only probe a directory's lock should not pay for starting the logging system. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(NioDisk.class);
     }
 }

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class SystemMessages {
-    private static final Logger LOG = LoggerFactory.getLogger(SystemMessages.class);
     private static final List<Path> CATALOG_ROOTS =
             List.of(Path.of("/usr/share/locale"), Path.of("/usr/share/locale-langpack"));
     private static final Pattern LOCALE = Pattern.compile("(?:^|:)(([a-z]{2,3})(?:_[A-Z]{2})?)");
@@ -63,7 +61,7 @@ final class SystemMessages {
         try {
             parse(ByteBuffer.wrap(Files.readAllBytes(catalog)));
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-            LOG.debug("Cannot read the message catalog {}", catalog, e);
+            LoggerFactory.getLogger(SystemMessages.class).debug("Cannot read the message catalog {}", catalog, e);
         }
     }
 
