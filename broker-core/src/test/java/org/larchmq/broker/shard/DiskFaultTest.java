@@ -52,7 +52,7 @@ class DiskFaultTest {
     @Test
     void goingOnAfterAFailedApplicationIsCaught() {
         int caught = 0;
-        for (int change = 1; ; change++) {
+        for (int change = 1; caught == 0; change++) {
             Run run = new Run(change, Fault.BROKEN, true);
             try {
                 run.check();

@@ -21,6 +21,7 @@ import org.larchmq.store.io.StoreException;
 class ShardCrashTest {
     private static final int CRASHES_PER_RUN = 6;
     private static final long SWEPT_SEED = 7;
+    private static final int SWEEP_STRIDE = Boolean.getBoolean("soak") ? 1 : 3;
     private static final int FEWEST_CHANGES = 50;
     private static final int SEEDS_OF_A_MUTANT = 1500;
 
@@ -100,21 +101,21 @@ class ShardCrashTest {
         assertCaught(Mutant.FOLLOWERS_NOT_GIVEN_BACK, "J14");
     }
 
-    /** A fault at each change of a life, one by one: the log, space ahead, pages and the catalog all come by. */
+    /** A fault at every third change of a life (each one in the soak tier): the log, space ahead, pages and the catalog all come by. */
     @ParameterizedTest
     @EnumSource(Fault.class)
     void noPromiseIsBrokenWhereverTheDiskFails(Fault fault) {
         CrashCounts counts = new CrashCounts();
         int life = 1; // the first one has nothing to recover
         long change = 1;
-        for (long before = -1; before < counts.faults(); change++) {
+        for (long before = -1; before < counts.faults(); change += SWEEP_STRIDE) {
             before = counts.faults();
             Verdict verdict = run(SWEPT_SEED, Mutant.NONE, DiskTrouble.at(life, change, fault), counts);
             assertThat(verdict.passed())
                     .as("change=%d %s", change, verdict.passed() ? "" : verdict.report())
                     .isTrue();
         }
-        System.out.println(fault + " at each of " + (change - 2) + " changes: " + counts);
+        System.out.println(fault + " up to change " + change + ": " + counts);
         assertThat(change).isGreaterThan(FEWEST_CHANGES);
     }
 

@@ -142,20 +142,20 @@ public final class TestBrokers implements AutoCloseable {
     }
 
     void awaitStatus(Broker asked, String text) throws Exception {
-        String status = "";
-        for (int tries = 0; tries < 60 && !status.contains(text); tries++) status = status(asked);
-        assertThat(status).contains(text);
-    }
-
-    private String status(Broker broker) throws Exception {
-        try (LarchProcess status = LarchProcess.main(directory, "cluster", "status", "--seed", broker.seed)) {
-            status.awaitExit();
-            return status.nextLine();
-        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(runHere("cluster", "status", "--seed", asked.seed)
+                                .lines()
+                                .skip(1)
+                                .findFirst()
+                                .orElse(""))
+                        .contains(text));
     }
 
     /** Runs a command to its end. Returns the exit code with all that was said. */
     String run(String... arguments) throws IOException, InterruptedException {
+        boolean onlyAsksBrokers =
+                arguments[0].equals("cluster") && !List.of("backup", "recover").contains(arguments[1]);
+        if (onlyAsksBrokers && !Boolean.getBoolean("soak")) return runHere(arguments);
         try (LarchProcess command = LarchProcess.main(directory, arguments)) {
             StringBuilder said = new StringBuilder("exit code " + command.awaitExit() + "\n");
             for (String line = command.nextLine(); !line.equals("(end of output)"); line = command.nextLine()) {
