@@ -15,6 +15,7 @@ public final class Handshakes {
     public static boolean isWelcome(String host, int port, int waitMillis) {
         try (RawPeer peer = new RawPeer(new InetSocketAddress(host, port), waitMillis, 0, frame -> {})) {
             peer.waitAtMost(waitMillis);
+            peer.offerRouting();
             peer.logIn();
             return true;
         } catch (IOException e) {

@@ -43,6 +43,7 @@ final class RawPeer implements AutoCloseable {
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
     private final Consumer<byte[]> sent;
+    private int newestProtocol = 4;
     private final Socket socket = new Socket();
     private final DataInputStream in;
     private final byte[] secret = new byte[32];
@@ -96,11 +97,16 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
+    /** Offers protocol 5 too: shards other than main redirect older clients. */
+    void offerRouting() {
+        newestProtocol = 5;
+    }
+
     byte[] hello(String user, String password) {
         return new FrameBytes(HELLO)
                 .i32(0x4C524348)
                 .u16(4)
-                .u16(4)
+                .u16(newestProtocol)
                 .name("")
                 .name(user)
                 .name(password)

@@ -2,6 +2,7 @@ package org.larchmq.bench.rig;
 
 import static org.larchmq.bench.rig.ShardProcesses.MAIN;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +38,15 @@ final class ShardChanges extends Rig {
         if (shards < 2 || shards > 8 || rate < 1) throw new RigException("give 2 to 8 --shards and a positive --rate");
         var cluster = new ShardProcesses(this, null, ClusterProcesses.SMALL_SEGMENTS);
         cluster.add(replicas);
+        try {
+            growAndShrink(cluster);
+        } catch (RuntimeException e) {
+            cluster.describe();
+            throw e;
+        }
+    }
+
+    private void growAndShrink(ShardProcesses cluster) throws IOException, InterruptedException {
         var load = new KeyedPipeline(cluster.client(MAIN));
         load.start(rate);
         load.awaitTraffic();

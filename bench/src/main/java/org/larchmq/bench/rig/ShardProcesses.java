@@ -113,6 +113,17 @@ final class ShardProcesses {
         }
     }
 
+    /** Prints the cluster's state, to explain a failure. */
+    void describe() throws InterruptedException {
+        for (String list : List.of("shard", "placement", "destination", "consumer", "transactions")) {
+            try {
+                rig.say("%s list: %s", list, admin(MAIN).get(list + "/list").strip());
+            } catch (IOException e) {
+                rig.say("%s list: %s", list, e);
+            }
+        }
+    }
+
     /** The CPU time of the brokers that are running. */
     long cpuNanos() {
         return shards.values().stream()
