@@ -159,6 +159,12 @@ final class KeyedPipeline {
         await("new messages", () -> received.get() >= target);
     }
 
+    /** Waits for as many confirmations as there are groups. */
+    void awaitSends() throws InterruptedException {
+        long target = sent.get() + (long) GROUPS_PER_PRODUCER * producers.size();
+        await("confirmations", () -> sent.get() >= target);
+    }
+
     /** Stops the producers, and checks that exactly the confirmed messages arrive. */
     void finish(Duration quiet) throws InterruptedException {
         producing = false;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,7 +51,7 @@ final class MainShardDown extends Rig {
         }
         say("a user logged in and committed to a new partitioned queue: %s", load);
 
-        cluster.await("c", "destination/list", "\"missingShards\":[\"main\"]");
+        cluster.await("c", "destination/list", Pattern.quote("\"missingShards\":[\"main\"]"));
         try {
             failed("metadata changed without main: %s", admin.post("role/add", Map.of("role", "late")));
         } catch (IOException refusal) {
@@ -58,7 +59,7 @@ final class MainShardDown extends Rig {
         }
 
         cluster.get(MAIN).startAgain(cluster.get(MAIN).nodes());
-        cluster.await("c", "role/list", "shop");
+        cluster.await("c", "overview?shard=main", "serving");
         admin.post("role/add", Map.of("role", "late"));
         load.finish(quiet);
         say("main is back: %s", load);

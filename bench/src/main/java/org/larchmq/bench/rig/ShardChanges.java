@@ -5,6 +5,7 @@ import static org.larchmq.bench.rig.ShardProcesses.MAIN;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -54,11 +55,13 @@ final class ShardChanges extends Rig {
 
         while (cluster.names().size() < shards) cluster.add(replicas);
         List<String> names = cluster.names();
-        cluster.admin(MAIN)
-                .post(
-                        "placement/set",
-                        Map.of("pattern", KeyedPipeline.PATTERN, "shards", String.join(",", names), "by", "key"));
-        crashDuringChange(cluster, load);
+        crashDuringChange(
+                cluster,
+                load,
+                MAIN,
+                "placement/set",
+                Map.of("pattern", KeyedPipeline.PATTERN, "shards", String.join(",", names), "by", "key"));
+
         for (String shard : names) {
             String partition =
                     cluster.admin(MAIN).get("destination/show?destination=" + KeyedPipeline.QUEUE + "&shard=" + shard);
@@ -71,8 +74,8 @@ final class ShardChanges extends Rig {
         say("%d shards: %s", shards, load);
 
         String last = names.get(shards - 1);
-        cluster.admin(MAIN).post("shard/drain", Map.of("name", last));
-        crashDuringChange(cluster, load);
+        crashDuringChange(cluster, load, last, "shard/drain", Map.of("name", last));
+
         cluster.command("shard", "remove", last, "--yes");
         cluster.kill(last);
         load.awaitTraffic();
@@ -81,13 +84,32 @@ final class ShardChanges extends Rig {
         load.finish(quiet);
         say("without shard %s: %s", last, load);
 
-        cluster.await(MAIN, "transactions/list", "\"items\":[]");
+        cluster.await(MAIN, "transactions/list", Pattern.quote("\"items\":[]"));
         for (String shard : names.subList(0, shards - 1)) cluster.get(shard).compareAndStop();
     }
 
-    private void crashDuringChange(ShardProcesses cluster, KeyedPipeline load) throws InterruptedException {
-        Thread.sleep(random.nextInt(300));
-        cluster.crashLeader(cluster.names().get(random.nextInt(shards)));
+    /** The backlog of the paused queue keeps the change from completing before the kill. */
+    private void crashDuringChange(
+            ShardProcesses cluster, KeyedPipeline load, String victim, String change, Map<String, String> arguments)
+            throws IOException, InterruptedException {
+        AdminApi admin = cluster.admin(MAIN);
+        admin.post("destination/pause", Map.of("destination", KeyedPipeline.QUEUE));
+        load.awaitSends();
+        new Thread(
+                        () -> {
+                            try {
+                                admin.post(change, arguments);
+                            } catch (IOException | InterruptedException e) {
+                                say("%s has no result: %s", change, e); // expected if the kill comes first
+                            }
+                        },
+                        change)
+                .start();
+        say("%s has reached %s", change, cluster.await(MAIN, RULE, "\"phase\":\"(preparing|sealing|releasing)\""));
+        Thread.sleep(random.nextInt(100));
+        cluster.crashLeader(victim);
+        load.awaitSends();
+        admin.post("destination/resume", Map.of("destination", KeyedPipeline.QUEUE));
         load.awaitTraffic();
         cluster.await(MAIN, RULE, "\"phase\":\"stable\"");
         load.awaitTraffic();

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.bench.rig.ClusterProcesses.Node;
@@ -95,21 +97,22 @@ final class ShardProcesses {
         for (Node node : get(shard).nodes()) node.process.kill();
     }
 
-    /** Repeats a request until its answer contains a text. */
-    void await(String shard, String path, String text) throws InterruptedException {
+    /** Repeats a request until its answer has a match, and returns that. */
+    String await(String shard, String path, String regex) throws InterruptedException {
         AdminApi api = admin(shard);
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (true) {
             String answer;
             try {
                 answer = api.get(path);
-                if (answer.contains(text)) return;
+                Matcher match = Pattern.compile(regex).matcher(answer);
+                if (match.find()) return match.group();
             } catch (IOException e) {
                 answer = e.toString();
             }
             if (System.nanoTime() - deadline > 0)
-                throw new RigException(path + " lacks " + text + " after " + LIMIT + ": " + answer);
-            Thread.sleep(250);
+                throw new RigException(path + " lacks " + regex + " after " + LIMIT + ": " + answer);
+            Thread.sleep(100);
         }
     }
 
