@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-amqp</artifactId></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-rocketmq</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-store</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-upgrade</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-wire</artifactId></dependency>

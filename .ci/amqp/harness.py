@@ -65,10 +65,10 @@ def build_clients() -> None:
 
 
 @contextlib.contextmanager
-def workspace():
+def workspace(build=build_clients):
     """A directory with a certificate, and the user shop in the data of broker 0. It is kept after a failure."""
-    build_clients()
-    work = tempfile.mkdtemp(prefix="larchmq-amqp-")
+    build()
+    work = tempfile.mkdtemp(prefix="larchmq-clients-")
     os.chdir(work)
     print("Working in", work, flush=True)
     try:

@@ -17,7 +17,7 @@ tlsSecret: larchmq-tls
 # A Secret with users.yaml, as `larchmq user add` writes it: the first users of the cluster.
 usersSecret: larchmq-users
 
-# Further client protocols, served with TLS on their conventional ports, such as [amqp].
+# Further client protocols, served with TLS on their conventional ports, such as [amqp, rocketmq].
 protocols: []
 
 clusterDomain: cluster.local

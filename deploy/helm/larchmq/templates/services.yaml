@@ -32,3 +32,7 @@ spec:
     {{- if has "amqp" (.Values.protocols | default list) }}
     - {name: amqps, port: 5671}
     {{- end }}
+    {{- if has "rocketmq" (.Values.protocols | default list) }}
+    - {name: rocketmq, port: 9877}
+    - {name: rocketmq-grpc, port: 8082}
+    {{- end }}

@@ -102,6 +102,10 @@ spec:
             {{- if has "amqp" (.Values.protocols | default list) }}
             - {name: amqps, containerPort: 5671}
             {{- end }}
+            {{- if has "rocketmq" (.Values.protocols | default list) }}
+            - {name: rocketmq, containerPort: 9877}
+            - {name: rocketmq-grpc, containerPort: 8082}
+            {{- end }}
           # Ready means in sync and voting, so that neither an update nor an eviction takes the next broker too early.
           # There is no liveness probe: a failed broker exits, and a pod in maintenance must not be restarted.
           readinessProbe:

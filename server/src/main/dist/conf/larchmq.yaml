@@ -52,8 +52,8 @@ network:
   ## uncompressed. Consumers need the matching library.
   # compression: lz4,zstd
 
-  ## Further client protocols to serve on their conventional ports: amqp. Setting one of a protocol's
-  ## ports also opens that port. none: only the native protocol.
+  ## Further client protocols to serve on their conventional ports: amqp, rocketmq. Setting one of a
+  ## protocol's ports also opens that port. none: only the native protocol.
   # protocols: none
 
 amqp:
@@ -64,6 +64,34 @@ amqp:
   ## Port for AMQP 1.0 with TLS, when tls.certificate is set. 0 picks a free port. auto: 5671 if
   ## network.protocols has amqp, otherwise closed.
   # tlsPort: auto
+
+rocketmq:
+  ## Port for RocketMQ remoting without TLS: the name server and the broker in one. 0 picks a free
+  ## port. auto: 9876 if network.protocols has rocketmq, otherwise closed.
+  # port: auto
+
+  ## Port for RocketMQ remoting with TLS, when tls.certificate is set. 0 picks a free port. auto:
+  ## 9877 if network.protocols has rocketmq, otherwise closed.
+  # tlsPort: auto
+
+  ## Port for RocketMQ gRPC without TLS, or with an unverifiable temporary certificate. 0 picks a
+  ## free port. auto: 8081 if network.protocols has rocketmq, otherwise closed.
+  # grpcPort: auto
+
+  ## Port for RocketMQ gRPC with TLS, when tls.certificate is set. 0 picks a free port. auto: 8082 if
+  ## network.protocols has rocketmq, otherwise closed.
+  # grpcTlsPort: auto
+
+  ## HOST or HOST:PORT that RocketMQ remoting clients are told to connect to. Set it behind NAT, a
+  ## container's port mapping or a load balancer. auto: the local address of the client's connection.
+  # advertise: auto
+
+  ## Queues per topic for RocketMQ remoting clients, 1 to 64: the parallelism of an orderly consumer
+  ## group.
+  # queues: 8
+
+  ## Largest body or batch from a RocketMQ client, uncompressed; at most 15MiB.
+  # maxBody: 4MiB
 
 tls:
   ## The broker's certificate chain, leaf first: PEM, DER, PKCS#7, PKCS12 or JKS. Relative paths of

@@ -39,6 +39,7 @@ class DependencyTest {
                         "org.larchmq.routing",
                         "org.larchmq.scram",
                         "org.larchmq.protocol.amqp",
+                        "org.larchmq.protocol.rocketmq..",
                         "org.larchmq.protocol.connection",
                         "org.larchmq.upgrade",
                         "org.larchmq.broker.access",

@@ -71,9 +71,17 @@ public final class DeduplicationId {
 
     private byte @Nullable [] fromForeignId(ByteBuffer buffer, int at) {
         if ((buffer.get(MessageLayout.headersAt(at)) & MessageLayout.FOREIGN_ID_IS_UNIQUE) == 0) return null;
-        return OptionalHeaders.find(buffer, at, MessageLayout.HAS_FOREIGN_ID, in)
-                ? nonEmpty(in.getBytes(in.getSize()))
-                : null;
+        if (!OptionalHeaders.find(buffer, at, MessageLayout.HAS_FOREIGN_ID, in)) return null;
+        byte[] id = nonEmpty(in.getBytes(in.getSize()));
+        if (id == null
+                || !OptionalHeaders.find(buffer, at, MessageLayout.HAS_OPAQUE, in)
+                || in.getUnsignedByte() != OptionalHeaders.ROCKETMQ
+                || in.getSize() < Integer.BYTES) return id;
+        // A reused RocketMQ message object keeps its unique key, so the checksum of its content counts too.
+        return ByteBuffer.allocate(id.length + Integer.BYTES)
+                .put(id)
+                .putInt(in.getInt())
+                .array();
     }
 
     private static byte @Nullable [] nonEmpty(byte[] id) {

@@ -132,7 +132,9 @@ public final class Redeliveries {
             return;
         }
         long attempted = consumer.lastHanded();
-        if (held.isHeld(attempted)) giveBackOne(consumer, attempted, OnReturn.causedBy(CONNECTION_LOST));
+        // An implicit group exists only while its consumers do, so it could not wait for a redelivery delay.
+        if (held.isHeld(attempted) && !consumer.isOrdered())
+            giveBackOne(consumer, attempted, OnReturn.causedBy(CONNECTION_LOST));
         long from = held.firstSequence();
         long to = held.nextSequence();
         flagAll(consumer, from, to);

@@ -192,6 +192,11 @@ public final class EdgeConnection implements SessionHost {
         if (!isLost) cost.closedCleanly();
     }
 
+    /** Resumes deliveries after output has left that the protocol itself had charged to {@link #memory}. */
+    public void outputDrained() {
+        sessions.forEach(EdgeSession::writable);
+    }
+
     /** Completes the handshake for a user whom another broker of the cluster has authenticated. */
     void authenticatedElsewhere(Caller who) {
         caller = who;

@@ -22,6 +22,13 @@ public final class ProtocolDetector {
         return firstFourBytes >>> 16 == TLS_HANDSHAKE_VERSION_3;
     }
 
+    /** Whether the bytes are a frame's length, a header format of 0 or 1, and a header length that fits. */
+    public static boolean isRocketMq(long firstEightBytes) {
+        long length = firstEightBytes >>> 32;
+        int headerBytes = (int) firstEightBytes & 0xFFFFFF;
+        return length <= 1 << 26 && (int) firstEightBytes >>> 24 <= 1 && headerBytes > 0 && headerBytes <= length - 4;
+    }
+
     /** Recognizes the protocols that start with a fixed text. */
     public static @Nullable String byPrefix(int firstFourBytes) {
         return switch (text(firstFourBytes)) {
@@ -44,6 +51,7 @@ public final class ProtocolDetector {
         if (second.endsWith("LRC")) return "the LarchMQ Java client";
         if (second.endsWith("Act")) return "an OpenWire connection";
         if (second.contains("MQT")) return "an MQTT connection";
+        if (isRocketMq(firstEightBytes)) return "a RocketMQ remoting client";
         return requireNonNullElse(byPrefix(first), "an unknown protocol");
     }
 

@@ -42,7 +42,7 @@ public final class EdgeSession {
     private final DestinationHandles destinations;
     private final SendQueue sends;
     private final ClientIdClaim clientId = new ClientIdClaim();
-    private final long producerId = RANDOM.nextLong();
+    private final long producerId = RANDOM.nextLong() >>> 2; // RocketMQ clients need it as a positive offset
     private long lastSequence;
     private long lastTransactionId;
 

@@ -4,21 +4,63 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.TextValues;
 import org.larchmq.protocol.amqp.AmqpProtocol;
 import org.larchmq.protocol.connection.ClientProtocol;
 import org.larchmq.protocol.connection.ProtocolPort;
+import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.grpc.GrpcProtocol;
+import org.larchmq.protocol.rocketmq.remoting.RemotingProtocol;
 
 /** The optional client protocols and their ports. A protocol is registered by one row of {@link #REGISTERED}. */
 @NullMarked
 final class ProtocolSettings {
-    private static final List<Registration> REGISTERED = List.of(new Registration(
-            () -> new AmqpProtocol(),
-            port("amqp.port", 5672, "Port for AMQP 1.0 without TLS, on the same address as network.port."),
-            port("amqp.tlsPort", 5671, "Port for AMQP 1.0 with TLS, when tls.certificate is set.")));
+    private static final SettingKey ADVERTISE = new SettingKey(
+            "rocketmq.advertise",
+            SettingType.TEXT,
+            "the local address of the client's connection",
+            SettingKey.AUTO,
+            "HOST or HOST:PORT that RocketMQ remoting clients are told to connect to. Set it behind NAT, a container's port mapping or a load balancer.");
+    private static final SettingKey QUEUES = new SettingKey(
+            "rocketmq.queues",
+            SettingType.WHOLE_NUMBER,
+            "",
+            "8",
+            "Queues per topic for RocketMQ remoting clients, 1 to 64: the parallelism of an orderly consumer group.");
+    private static final SettingKey MAX_BODY = new SettingKey(
+            "rocketmq.maxBody",
+            SettingType.SIZE,
+            "",
+            "4MiB",
+            "Largest body or batch from a RocketMQ client, uncompressed; at most 15MiB.");
+
+    private static final List<Registration> REGISTERED = List.of(
+            new Registration(
+                    values -> new AmqpProtocol(),
+                    port("amqp.port", 5672, "Port for AMQP 1.0 without TLS, on the same address as network.port."),
+                    port("amqp.tlsPort", 5671, "Port for AMQP 1.0 with TLS, when tls.certificate is set.")),
+            new Registration(
+                    values -> new RemotingProtocol(rocketMq(values)),
+                    port(
+                            "rocketmq.port",
+                            9876,
+                            "Port for RocketMQ remoting without TLS: the name server and the broker in one."),
+                    port(
+                            "rocketmq.tlsPort",
+                            9877,
+                            "Port for RocketMQ remoting with TLS, when tls.certificate is set.")),
+            new Registration(
+                    values -> new GrpcProtocol(rocketMq(values)),
+                    port(
+                            "rocketmq.grpcPort",
+                            8081,
+                            "Port for RocketMQ gRPC without TLS, or with an unverifiable temporary certificate."),
+                    port(
+                            "rocketmq.grpcTlsPort",
+                            8082,
+                            "Port for RocketMQ gRPC with TLS, when tls.certificate is set.")));
 
     private static final List<String> NAMES =
             REGISTERED.stream().map(row -> row.plain.key.section()).distinct().toList();
@@ -31,7 +73,8 @@ final class ProtocolSettings {
                     + ". Setting one of a protocol's ports also opens that port.");
 
     /** @param protocol a lambda rather than a constructor reference, which would load the protocol at every start */
-    private record Registration(Supplier<ClientProtocol> protocol, Port plain, Port tls) {}
+    private record Registration(
+            Function<Function<SettingKey, Object>, ClientProtocol> protocol, Port plain, Port tls) {}
 
     /** The section of the key is the protocol's name in {@code network.protocols}. */
     private record Port(SettingKey key, int conventional) {}
@@ -48,14 +91,16 @@ final class ProtocolSettings {
     }
 
     static List<SettingKey> keys() {
-        return Stream.concat(
-                        Stream.of(ENABLED), REGISTERED.stream().flatMap(row -> Stream.of(row.plain.key, row.tls.key)))
-                .toList();
+        List<SettingKey> keys = new ArrayList<>(List.of(ENABLED));
+        for (Registration row : REGISTERED) keys.addAll(List.of(row.plain.key, row.tls.key));
+        keys.addAll(List.of(ADVERTISE, QUEUES, MAX_BODY));
+        return keys;
     }
 
     /** @throws IllegalArgumentException with a text that starts with the name of the wrong setting */
     static List<ProtocolPort> ports(Function<SettingKey, Object> values, boolean hasTls) {
         List<String> enabled = enabled((String) values.apply(ENABLED));
+        rocketMq(values); // a wrong value is reported even while the ports are closed
         List<ProtocolPort> ports = new ArrayList<>();
         for (Registration row : REGISTERED) {
             ClientProtocol protocol = null;
@@ -64,17 +109,32 @@ final class ProtocolSettings {
                 int number = port.conventional;
                 if (values.apply(port.key) instanceof Long given) {
 
-                    number = (int) Math.max(-1, Math.min(Integer.MAX_VALUE, given));
+                    number = saturate(given);
                 } else if (!enabled.contains(port.key.section()) || (isTls && !hasTls)) {
                     continue;
                 }
-                if (protocol == null) protocol = row.protocol.get();
+                if (protocol == null) protocol = row.protocol.apply(values);
                 ports.add(new ProtocolPort(protocol, port.key.name(), number, isTls));
                 if (isTls && !hasTls)
                     throw new IllegalArgumentException(port.key.name() + " needs tls.certificate, and that is not set");
             }
         }
         return ports;
+    }
+
+    private static int saturate(Object number) {
+        return (int) Math.max(-1, Math.min(Integer.MAX_VALUE, (Long) number));
+    }
+
+    private static RocketMqSettings rocketMq(Function<SettingKey, Object> values) {
+        String advertise = (String) values.apply(ADVERTISE);
+        var deadLetters = DestinationSettings.DEAD_LETTER_QUEUE;
+        return new RocketMqSettings(
+                advertise.equals(SettingKey.AUTO) ? "" : advertise,
+                saturate(values.apply(QUEUES)),
+                saturate(values.apply(MAX_BODY)),
+                deadLetters.read((String)
+                        values.apply(SettingKeys.find(deadLetters.name()).orElseThrow())));
     }
 
     private static List<String> enabled(String text) {

@@ -67,6 +67,16 @@ class ConfigurationTest {
         texts.put("network.sendWindow", "1006KiB");
         texts.put("network.compression", "zstd");
         texts.putAll(Map.of("network.protocols", "amqp", "amqp.port", "75", "amqp.tlsPort", "76"));
+        texts.putAll(Map.of(
+                "rocketmq.port",
+                "81",
+                "rocketmq.tlsPort",
+                "82",
+                "rocketmq.grpcPort",
+                "83",
+                "rocketmq.grpcTlsPort",
+                "84"));
+        texts.putAll(Map.of("rocketmq.advertise", "mq:85", "rocketmq.queues", "4", "rocketmq.maxBody", "1MiB"));
         texts.put("tls.certificate", "/certificate.pem");
         texts.put("tls.key", "/key.pem");
         texts.put("tls.keyPasswordFile", "/password");
@@ -135,7 +145,9 @@ class ConfigurationTest {
 
         assertThat(configuration.admin())
                 .isEqualTo(new AdminSettings("::1", 71, false, true, new AdminSettings.Thresholds(72, 73, 74)));
-        assertThat(configuration.protocolPorts()).extracting(ProtocolPort::port).containsExactly(75, 76);
+        assertThat(configuration.protocolPorts())
+                .extracting(ProtocolPort::port)
+                .containsExactly(75, 76, 81, 82, 83, 84);
         assertThat(settings.network().tuning()).isEqualTo(new LoopTuning(false, false));
         assertThat(settings.store().retention()).isEqualTo(new RetentionLimits(208 << 20, 209));
         for (Record section : List.of(settings.network(), settings.store(), settings.limits(), settings.schedule())) {

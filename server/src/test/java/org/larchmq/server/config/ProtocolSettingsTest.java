@@ -24,6 +24,7 @@ class ProtocolSettingsTest {
     @Test
     void portsAreClosedUnlessNamedOrSet() {
         assertThat(ports()).isEmpty();
+        assertThat(ports("network.protocols=rocketmq")).containsExactly("rocketmq.port=9876", "rocketmq.grpcPort=8081");
         assertThat(ports("network.protocols=AMQP")).containsExactly("amqp.port=5672");
         assertThat(ports("network.protocols=amqp", "tls.certificate=c.pem", "amqp.port=7"))
                 .containsExactly("amqp.port=7", "amqp.tlsPort=5671");

@@ -18,6 +18,7 @@ class LogMessagesTest {
             "store",
             "broker-core",
             "protocol-amqp",
+            "protocol-rocketmq",
             "protocol-edge",
             "protocol-larch",
             "cluster",

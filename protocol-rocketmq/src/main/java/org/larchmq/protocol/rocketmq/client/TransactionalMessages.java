@@ -1,0 +1,144 @@
+package org.larchmq.protocol.rocketmq.client;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.HalfCheck;
+import org.larchmq.broker.session.HalfRequest;
+import org.larchmq.broker.session.HalfRequest.Knowledge;
+import org.larchmq.broker.session.Messages;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageRef;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.message.MessageReader;
+import org.larchmq.protocol.rocketmq.message.RocketMessage;
+import org.larchmq.protocol.rocketmq.message.StoredForm;
+import org.larchmq.protocol.rocketmq.message.SystemProperties;
+import org.larchmq.protocol.session.EdgeSession;
+
+/** Prepares and decides a session's half messages, and passes the broker's check-backs to its client. */
+@NullMarked
+public final class TransactionalMessages {
+    /** The gRPC SDKs stay silent when they do not know the outcome. A later decision still counts. */
+    private static final long ANSWER_MILLIS = 5_000;
+
+    /** Asks the client for the outcome of its local transaction. */
+    public interface Checker {
+        void check(String topic, MessageId id, RocketMessage message);
+    }
+
+    private record OneMessage(int destination, MessageRef message) implements Messages {
+        @Override
+        public int count() {
+            return 1;
+        }
+
+        @Override
+        public long bytes() {
+            return message.size();
+        }
+
+        @Override
+        public void forEach(Visitor visitor) {
+            visitor.message(destination, message);
+        }
+    }
+
+    private final EdgeConnection connection;
+    private final EdgeSession session;
+    private final Publisher publisher;
+    private final Checker checker;
+    private final Set<String> groups = new HashSet<>(2);
+    private final Map<MessageId, Future<?>> unanswered = new HashMap<>(2);
+
+    public TransactionalMessages(EdgeConnection connection, EdgeSession session, Publisher publisher, Checker checker) {
+        this.connection = connection;
+        this.session = session;
+        this.publisher = publisher;
+        this.checker = checker;
+        session.onHalfCheck(this::check);
+    }
+
+    /** Starts or stops answering the check-backs of a producer group. */
+    public void listen(String group, boolean isListening) {
+        if (!(isListening ? groups.add(checkGroup(group)) : groups.remove(group))) return;
+        request(new HalfRequest.Listen(group, isListening), answer -> {
+            if (answer instanceof Answer.Refused) groups.remove(group);
+        });
+    }
+
+    private static String checkGroup(String group) {
+        if (group.isEmpty() || group.length() > 256)
+            throw ProtocolException.malformed(
+                    "the name of a transactional producer's group or topic must have 1 to 256 characters");
+        return group;
+    }
+
+    public void prepare(String group, String topic, RocketMessage message, Reply reply, Consumer<MessageId> stored) {
+        SystemProperties.time(
+                message.properties(), SystemProperties.CHECK_AFTER_SECONDS); // rejects a malformed value now
+        listen(group, true);
+        MessageId id = session.nextMessageId();
+        MessageRef encoded = StoredForm.toBuilder(message).encode(id.producerId(), id.sequence(), message.body());
+        publisher.prepare(topic, reply, address -> {
+            connection.memory().reserve(encoded.size());
+            session.open(address, answer -> {
+                connection.memory().release(encoded.size());
+                if (answer instanceof Answer.Opened opened)
+                    request(
+                            new HalfRequest.Prepare(group, new OneMessage(opened.destination(), encoded)),
+                            reply.unlessRefused(() -> stored.accept(id)));
+                else reply.refuse((Answer.Refused) answer);
+            });
+        });
+    }
+
+    /** Answers with a refusal if the message is unknown, or was decided otherwise before. */
+    public void decide(String group, MessageId id, Knowledge knowledge, boolean isCheck, Consumer<Answer> done) {
+        checkGroup(group);
+        Future<?> timeout = isCheck ? unanswered.remove(id) : null;
+        if (timeout != null) timeout.cancel(false);
+        request(new HalfRequest.Decide(group, id, knowledge, isCheck), answer -> {
+            String outcome = Failures.outcome(answer);
+            boolean isContrary = answer instanceof Answer.Report
+                    && knowledge != Knowledge.UNKNOWN
+                    && !outcome.equalsIgnoreCase(knowledge.name());
+            done.accept(
+                    isContrary
+                            ? new Answer.Refused(
+                                    ErrorCode.TRANSACTION_UNKNOWN,
+                                    "the transactional message " + id + " is " + outcome.replace('_', ' '))
+                            : answer);
+        });
+    }
+
+    private void check(HalfCheck half) {
+        Consumer<Knowledge> answer = knowledge -> decide(half.group(), half.half(), knowledge, true, ignored -> {});
+        unanswered.computeIfAbsent(
+                half.half(), id -> connection.schedule(() -> answer.accept(Knowledge.UNKNOWN), ANSWER_MILLIS));
+        if (half.messages().isEmpty()) return; // its topic was deleted
+        HalfCheck.Part part = half.messages().get(0);
+        try {
+            RocketMessage message = StoredForm.read(new MessageReader(part.message(), null));
+            message.properties().put(SystemProperties.PRODUCER_GROUP, half.group());
+            message.properties().put(SystemProperties.CHECKS, Integer.toString(half.checks() + 1));
+            long immuneMillis =
+                    1000 * SystemProperties.time(message.properties(), SystemProperties.CHECK_AFTER_SECONDS);
+            if (session.timeMillis() < half.preparedAtMillis() + immuneMillis) answer.accept(Knowledge.RUNNING);
+            else checker.check(Topics.nameOf(part.kind(), part.destination()), half.half(), message);
+        } catch (ProtocolException unconvertible) {
+            answer.accept(Knowledge.UNKNOWN);
+        }
+    }
+
+    private void request(HalfRequest request, Consumer<Answer> done) {
+        session.request((broker, id) -> broker.half(id, request), done);
+    }
+}

@@ -1,0 +1,167 @@
+package org.larchmq.protocol.rocketmq.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.message.ExtensionRules;
+import org.larchmq.message.GroupId;
+import org.larchmq.message.ImplicitGroup;
+import org.larchmq.message.MessageKeys;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.message.OptionalHeaders;
+import org.larchmq.message.Trail;
+import org.larchmq.protocol.message.MessageBuilder;
+import org.larchmq.protocol.message.MessageReader;
+
+/**
+ * Converts between a {@link RocketMessage} and the stored layout. What has no place there goes into the opaque header:
+ * <pre>
+ * | bytes | field    | meaning                                                                         |
+ * |     4 | checksum | CRC-32C of the body and properties; part of the deduplication id                |
+ * |  rest | protobuf | 1 flag, 2 producer's IP address, 3 time of arrival, 4 map of system properties |
+ * </pre>
+ */
+@NullMarked
+public final class StoredForm {
+    private static final int FLAG = 1, BORN_ADDRESS = 2, STORED_AT = 3, SYSTEM_PROPERTIES = 4;
+    private static final String CORRELATION_ID = "JMSCorrelationID", TYPE = "JMSType", ID_PREFIX = "ID:";
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
+
+    private StoredForm() {}
+
+    /** @throws ProtocolException if a property is not allowed */
+    public static MessageBuilder toBuilder(RocketMessage message) {
+        MessageBuilder builder = new MessageBuilder()
+                .timestamp(message.bornMillis())
+                .deliveryTime(message.deliveryMillis())
+                .bodyType(Bodies.storedType(message));
+        ProtoWriter extras = new ProtoWriter()
+                .number(FLAG, message.flag())
+                .bytes(BORN_ADDRESS, message.bornAddress())
+                .number(STORED_AT, message.storedMillis());
+        CRC32C checksum = new CRC32C();
+        checksum.update(message.body().duplicate());
+        message.properties().forEach((name, value) -> {
+            checksum.update(name.getBytes(UTF_8));
+            checksum.update(value.getBytes(UTF_8));
+            if (!store(name, value, builder)) extras.entry(SYSTEM_PROPERTIES, name, value);
+        });
+        if (message.queueId() >= 0) builder.property(ImplicitGroup.PROPERTY, message.queueId());
+        ByteBuffer encoded = extras.toBuffer();
+        return builder.opaque(
+                OptionalHeaders.ROCKETMQ,
+                ByteBuffer.allocate(Integer.BYTES + encoded.remaining())
+                        .putInt((int) checksum.getValue())
+                        .put(encoded)
+                        .array());
+    }
+
+    /** Returns whether the exact value can be read back from the builder's fields. */
+    private static boolean store(String name, String value, MessageBuilder builder) {
+        switch (name) {
+            case SystemProperties.TAG -> {
+                return storeAs(ExtensionRules.TAG, shorten(value), builder).equals(value);
+            }
+            case SystemProperties.GROUP -> {
+                return storeAs(ExtensionRules.GROUP_ID, shorten(value), builder).equals(value);
+            }
+            case SystemProperties.KEYS -> {
+                return storeAs(ExtensionRules.KEYS, indexedKeys(value), builder).equals(value);
+            }
+            case SystemProperties.PRIORITY -> {
+                builder.priority((int) Math.min(9, SystemProperties.number(name, value)));
+                return false;
+            }
+            case SystemProperties.UNIQUE_KEY -> builder.uniqueKey(value);
+            case CORRELATION_ID -> builder.correlationId(value);
+            case TYPE -> builder.type(value);
+            default -> {
+                if (SystemProperties.isReserved(name)) return false;
+                builder.property(name, value);
+            }
+        }
+        return true;
+    }
+
+    private static String storeAs(String name, String value, MessageBuilder builder) {
+        builder.property(name, value);
+        return value;
+    }
+
+    /** RocketMQ allows longer tags, keys and groups than the broker does, so a digest stands in for such a value. */
+    public static String shorten(String value) {
+        byte[] bytes = value.getBytes(UTF_8);
+        return bytes.length <= GroupId.MOST_BYTES ? value : Bodies.digest("SHA-256", ByteBuffer.wrap(bytes));
+    }
+
+    private static String indexedKeys(String keys) {
+        return WHITESPACE
+                .splitAsStream(keys.trim())
+                .limit(MessageKeys.MAX_WORDS)
+                .map(StoredForm::shorten)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** @throws ProtocolException if the message is malformed, or too large for RocketMQ clients */
+    public static RocketMessage read(MessageReader stored) {
+        Map<String, @Nullable Object> typed = stored.properties();
+        int queueId = typed.remove(ImplicitGroup.PROPERTY) instanceof Integer id ? id : RocketMessage.NO_QUEUE;
+        Map<String, String> properties = new LinkedHashMap<>();
+        typed.forEach((name, value) -> {
+            if (value != null) properties.put(rocketName(name), text(value));
+        });
+        readHeaders(stored, properties);
+        ByteBuffer opaque = stored.opaque(OptionalHeaders.ROCKETMQ);
+        ProtoMessage extras = new ProtoMessage(
+                opaque == null || opaque.remaining() < Integer.BYTES
+                        ? ByteBuffer.allocate(0)
+                        : opaque.position(Integer.BYTES));
+        properties.putAll(extras.map(SYSTEM_PROPERTIES));
+        Trail trail = stored.trail();
+        if (trail != null && trail.isDeadLetter()) properties.put(SystemProperties.ORIGINAL_TOPIC, trail.originName());
+        long deliveryMillis = stored.stored().deliveryTimeMillis();
+        long storedMillis = extras.has(STORED_AT) ? extras.number(STORED_AT) : stored.timestampMillis();
+        return new RocketMessage(
+                properties,
+                Bodies.read(stored),
+                (int) extras.number(FLAG),
+                queueId,
+                extras.bytes(BORN_ADDRESS),
+                stored.timestampMillis(),
+                Math.max(storedMillis, deliveryMillis),
+                deliveryMillis);
+    }
+
+    private static String rocketName(String name) {
+        return switch (name) {
+            case ExtensionRules.TAG -> SystemProperties.TAG;
+            case ExtensionRules.KEYS -> SystemProperties.KEYS;
+            case ExtensionRules.GROUP_ID -> SystemProperties.GROUP;
+            default -> SystemProperties.isReserved(name) ? "USER_" + name : name;
+        };
+    }
+
+    private static void readHeaders(MessageReader stored, Map<String, String> properties) {
+        String id = stored.messageId();
+        if (id == null)
+            id = MessageLayout.messageId(
+                    stored.stored().producerId(), stored.stored().sequence());
+        properties.put(SystemProperties.UNIQUE_KEY, id.startsWith(ID_PREFIX) ? id.substring(ID_PREFIX.length()) : id);
+        Object correlationId = stored.correlationId();
+        if (correlationId != null) properties.put(CORRELATION_ID, text(correlationId));
+        String type = stored.type();
+        if (type != null) properties.put(TYPE, type);
+    }
+
+    private static String text(Object value) {
+        return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value.toString();
+    }
+}

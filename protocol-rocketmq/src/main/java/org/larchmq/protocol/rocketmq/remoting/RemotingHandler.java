@@ -1,0 +1,136 @@
+package org.larchmq.protocol.rocketmq.remoting;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.connection.ProtocolHandler;
+import org.larchmq.protocol.rocketmq.RocketMqSettings;
+import org.larchmq.protocol.rocketmq.client.RequestAuthenticator;
+import org.larchmq.protocol.rocketmq.client.Topics;
+import org.larchmq.protocol.rocketmq.message.Json;
+import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
+import org.larchmq.protocol.session.EdgeSession;
+
+/** Decodes, authenticates and dispatches a connection's requests. Each user on the connection has one session. */
+@NullMarked
+final class RemotingHandler implements ProtocolHandler {
+    private record UserSession(ProducerRequests producers, ConsumerRequests consumers) {}
+
+    private final EdgeConnection connection;
+    private final RocketMqSettings settings;
+    private final OrderlyClients orderly;
+    private final CommandWriter out;
+    private final RequestAuthenticator authenticator;
+    private final Map<String, UserSession> sessions = new HashMap<>(2);
+    private final ArrayDeque<Runnable> beforeFlush = new ArrayDeque<>(0);
+
+    RemotingHandler(EdgeConnection connection, RocketMqSettings settings, OrderlyClients orderly) {
+        this.orderly = orderly;
+        this.connection = connection;
+        this.settings = settings;
+        this.out = new CommandWriter(connection);
+        this.authenticator = new RequestAuthenticator(connection);
+    }
+
+    @Override
+    public int frameBytes(ByteBuf in) {
+        return in.readableBytes() < Long.BYTES
+                ? 0
+                : Command.frameBytes(in.getLong(in.readerIndex()), settings.maxRequestBytes());
+    }
+
+    @Override
+    public void frame(ByteBuf frame) {
+        Command request = Command.decode(ByteBuffer.wrap(ByteBufUtil.getBytes(frame)));
+        if ((request.flag() & Command.RESPONSE) != 0) return;
+        Response response = out.responseTo(request);
+        response.attempt(() -> {
+            switch (request.code()) {
+                case RequestCode.GET_ROUTE ->
+                    response.succeedWithJson(
+                            nameServer(request).route(request.fields().text("topic")));
+                case RequestCode.GET_CLUSTER_INFO ->
+                    response.succeedWithJson(nameServer(request).cluster());
+                default -> dispatch(session(authenticate(request)), request, response);
+            }
+        });
+    }
+
+    /** Routes reveal nothing, and clients would report a refusal as a missing topic. So a login only keeps the connection open. */
+    private NameServer nameServer(Command request) {
+        try {
+            authenticate(request);
+        } catch (ProtocolException refused) {
+            // logged and audited; the client learns of it at its first request to the broker
+        }
+        return NameServer.of(settings, connection.route().dialled());
+    }
+
+    private Caller authenticate(Command request) {
+        return authenticator.authenticate(request.fields().text("AccessKey"), request::isSignedWith);
+    }
+
+    private UserSession session(Caller caller) {
+        return sessions.computeIfAbsent(caller.user(), user -> {
+            EdgeSession session = connection.openSession(caller, "RocketMQ remoting");
+            return new UserSession(
+                    new ProducerRequests(connection, session, settings, out),
+                    new ConsumerRequests(connection, session, settings, out, beforeFlush::add, orderly));
+        });
+    }
+
+    private static void dispatch(UserSession session, Command request, Response response) {
+        switch (request.code()) {
+            case RequestCode.SEND_MESSAGE,
+                    RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE_V2 -> {
+                SendRequest send = new SendRequest(request);
+                if (send.topic().startsWith(Topics.RETRY))
+                    session.consumers.retries().sentCopy(send, response);
+                else session.producers.send(send, response);
+            }
+            case RequestCode.END_TRANSACTION -> session.producers.endTransaction(request.fields(), response);
+            case RequestCode.RECALL_MESSAGE -> session.producers.recall(request.fields(), response);
+            case RequestCode.CREATE_TOPIC -> session.producers.createTopic(request.fields(), response);
+            case RequestCode.HEARTBEAT -> {
+                Heartbeat heartbeat = Heartbeat.decode(Json.parse(request.body()));
+                heartbeat.producerGroups().forEach(group -> session.producers.register(group, true));
+                session.consumers.heartbeat(heartbeat, response);
+            }
+            case RequestCode.UNREGISTER_CLIENT -> {
+                session.producers.register(request.fields().text("producerGroup"), false);
+                session.consumers.unregister(request.fields().text("consumerGroup"), response);
+            }
+            default -> session.consumers.dispatch(request, response);
+        }
+    }
+
+    @Override
+    public void flush() {
+        while (!beforeFlush.isEmpty() && connection.isOpen())
+            beforeFlush.remove().run();
+        out.flush();
+    }
+
+    @Override
+    public void closing(ErrorCode code, String why) {
+        out.connectionError(new Answer.Refused(code, why));
+    }
+
+    @Override
+    public void closed() {
+        sessions.values().forEach(session -> session.consumers.close());
+        out.flush();
+    }
+}

@@ -1,0 +1,34 @@
+package org.larchmq.protocol.rocketmq.remoting;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.protocol.connection.ClientProtocol;
+import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.connection.ProtocolHandler;
+import org.larchmq.protocol.edge.ProtocolDetector;
+import org.larchmq.protocol.rocketmq.RocketMqSettings;
+
+/** Registers RocketMQ's remoting protocol with a broker. */
+@NullMarked
+public final class RemotingProtocol implements ClientProtocol {
+    private final RocketMqSettings settings;
+    private final OrderlyClients orderly = new OrderlyClients();
+
+    public RemotingProtocol(RocketMqSettings settings) {
+        this.settings = settings;
+    }
+
+    @Override
+    public String name() {
+        return "rocketmq";
+    }
+
+    @Override
+    public boolean recognizes(long firstEightBytes) {
+        return ProtocolDetector.isRocketMq(firstEightBytes);
+    }
+
+    @Override
+    public ProtocolHandler connect(EdgeConnection connection) {
+        return new RemotingHandler(connection, settings, orderly);
+    }
+}

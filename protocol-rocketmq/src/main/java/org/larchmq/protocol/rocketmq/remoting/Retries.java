@@ -1,0 +1,91 @@
+package org.larchmq.protocol.rocketmq.remoting;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.rocketmq.client.Topics;
+import org.larchmq.protocol.rocketmq.message.Json;
+import org.larchmq.protocol.rocketmq.message.SystemProperties;
+import org.larchmq.protocol.rocketmq.remoting.CommandWriter.Response;
+import org.larchmq.protocol.session.EdgeDelivery;
+import org.larchmq.protocol.session.EdgeSession;
+
+/**
+ * Finds the delivery that a consumer reports as failed. The client quotes the message's commit log offset, so that field carries
+ * a token. Each session counts its tokens from a random start.
+ */
+@NullMarked
+final class Retries {
+    private static final OnReturn DEAD_LETTER = new OnReturn(OnReturn.AS_SET, "rejected by the consumer", "");
+    private static final String CAUSE = "the listener failed";
+
+    record Delivered(long token, String group, String uniqueKey, EdgeDelivery delivery) {}
+
+    private final EdgeSession session;
+    private final Map<Long, Delivered> uncommitted = new LinkedHashMap<>(2);
+    private final long firstToken = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
+    private long nextToken = firstToken;
+
+    Retries(EdgeSession session) {
+        this.session = session;
+    }
+
+    long nextToken() {
+        return nextToken++;
+    }
+
+    void remember(Delivered message) {
+        uncommitted.put(message.token, message);
+    }
+
+    EdgeDelivery forget(Delivered message) {
+        uncommitted.remove(message.token);
+        return message.delivery;
+    }
+
+    /** A token of an earlier session succeeds: its message was requeued when that session ended. */
+    void sentBack(Json fields, Response response) {
+        long token = fields.number("offset", -1);
+        Delivered failed = uncommitted.get(token);
+        if (failed != null) {
+            long level = fields.number("delayLevel", 0);
+            long maxRetries = fields.number("maxReconsumeTimes", -1);
+            if (level < 0 || (maxRetries >= 0 && failed.delivery.deliveryCount() > maxRetries))
+                failed.delivery.fail(DEAD_LETTER);
+            else
+                failed.delivery.fail(new OnReturn(
+                        level == 0 ? OnReturn.AS_SET : SystemProperties.delayOfLevelMillis(level), "", CAUSE));
+        } else if (token >= firstToken && token < nextToken) {
+            throw notHeld();
+        }
+        session.sync(response.unlessRefused(response::succeed));
+    }
+
+    /**
+     * A consumer sends a copy to its retry topic when sending back has failed, and an orderly one when it gives a message up. The
+     * original is failed instead. If the copy is refused, the client retries locally; an orderly one would then never move on.
+     */
+    void sentCopy(SendRequest copy, Response response) {
+        String group = copy.topic().substring(Topics.RETRY.length());
+        String uniqueKey = copy.properties().get(SystemProperties.UNIQUE_KEY);
+        Optional<Delivered> original = uncommitted.values().stream()
+                .filter(each -> each.delivery.isHeld() && each.uniqueKey.equals(uniqueKey) && each.group.equals(group))
+                .findFirst();
+        if (original.isPresent())
+            original.get().delivery.fail(copy.isExhausted() ? DEAD_LETTER : OnReturn.causedBy(CAUSE));
+        else if (!copy.isExhausted()) throw notHeld();
+        session.sync(response.unlessRefused(
+                () -> response.succeed(Map.of("msgId", "0".repeat(32), "queueId", 0, "queueOffset", 0))));
+    }
+
+    private static ProtocolException notHeld() {
+        return new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                "the consumer does not hold this message; send a message back before its offset is committed");
+    }
+}

@@ -1,0 +1,147 @@
+package org.larchmq.protocol.rocketmq.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.larchmq.message.ByteReader;
+import org.larchmq.message.ByteWriter;
+import org.larchmq.protocol.rocketmq.message.ProtoMessage;
+import org.larchmq.protocol.rocketmq.message.ProtoWriter;
+
+/** Makes gRPC calls on bare HTTP/2 frames, for one topic and the group "grpc". */
+public final class RawGrpcClient {
+    private static final int DATA = 0,
+            HEADERS = 1,
+            RESET = 3,
+            SETTINGS = 4,
+            WINDOW_UPDATE = 8,
+            END_STREAM = 1,
+            END_HEADERS = 4;
+
+    private final Socket socket;
+    private final String topic;
+    private int stream;
+
+    public RawGrpcClient(Socket socket, String topic) throws IOException {
+        this.socket = socket;
+        this.topic = topic;
+        socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+        write(SETTINGS, 0, new byte[0]);
+        write(WINDOW_UPDATE, 0, new byte[] {64, 0, 0, 0});
+        stream = -1;
+    }
+
+    private void write(int type, int flags, byte[] payload) {
+        try {
+            socket.getOutputStream()
+                    .write(new ByteWriter(64)
+                            .putInt((payload.length << 8) | type)
+                            .putByte(flags)
+                            .putInt(stream)
+                            .putBytes(payload)
+                            .toByteArray());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static byte[] framed(ProtoWriter request) {
+        ByteBuffer bytes = request.toBuffer();
+        return ByteBuffer.allocate(5 + bytes.remaining())
+                .put((byte) 0)
+                .putInt(bytes.remaining())
+                .put(bytes)
+                .array();
+    }
+
+    void start(String method, byte[] data) {
+        stream += 2;
+        byte[] path = ("/apache.rocketmq.v2.MessagingService/" + method).getBytes(UTF_8);
+        // HPACK: POST, http, and a literal path
+        write(
+                HEADERS,
+                END_HEADERS,
+                new ByteWriter(64)
+                        .putByte(0x83)
+                        .putByte(0x86)
+                        .putByte(4)
+                        .putByte(path.length)
+                        .putBytes(path)
+                        .toByteArray());
+        write(DATA, END_STREAM, data);
+    }
+
+    void cancel() {
+        write(RESET, 0, new byte[] {0, 0, 0, 8});
+    }
+
+    List<ProtoMessage> call(String method, byte[] data) {
+        start(method, data);
+        ByteWriter received = new ByteWriter(256);
+        try {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            for (boolean isOver = false; !isOver; ) {
+                int lengthAndType = in.readInt();
+                int flags = in.readByte();
+                boolean isOwn = in.readInt() == stream;
+                byte[] payload = in.readNBytes(lengthAndType >>> 8);
+                if (isOwn && (lengthAndType & 0xFF) == DATA) received.putBytes(payload);
+                isOver = isOwn && (flags & END_STREAM) != 0;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<ProtoMessage> responses = new ArrayList<>();
+        for (ByteReader in = new ByteReader(received.toByteBuffer()); in.position() < received.size(); ) {
+            in.skip(1);
+            responses.add(new ProtoMessage(ByteBuffer.wrap(in.getBytes(in.getSize()))));
+        }
+        return responses;
+    }
+
+    long status(String method, byte[] data) {
+        return call(method, data).get(0).message(1).number(1);
+    }
+
+    long status(String method, ProtoWriter request) {
+        return status(method, framed(request));
+    }
+
+    static ProtoWriter resource(String name) {
+        return new ProtoWriter().string(2, name);
+    }
+
+    ProtoWriter message(String body, Map<String, String> properties, ProtoWriter system) {
+        ProtoWriter message =
+                new ProtoWriter().message(1, resource(topic)).message(3, system).string(4, body);
+        properties.forEach((name, value) -> message.entry(2, name, value));
+        return message;
+    }
+
+    public void send(String body, Map<String, String> properties, ProtoWriter system) {
+        assertThat(status("SendMessage", new ProtoWriter().message(1, message(body, properties, system))))
+                .isEqualTo(20_000);
+    }
+
+    ProtoWriter receiveRequest(String attemptId) {
+        return new ProtoWriter()
+                .message(1, resource("grpc"))
+                .message(2, new ProtoWriter().message(1, resource(topic)))
+                .number(4, 1)
+                .number(6, 1)
+                .millis(7, 20_000)
+                .string(8, attemptId);
+    }
+
+    public ProtoMessage receive(String attemptId) {
+        return call("ReceiveMessage", framed(receiveRequest(attemptId))).get(1).message(2);
+    }
+}
