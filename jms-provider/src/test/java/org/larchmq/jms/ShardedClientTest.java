@@ -18,6 +18,9 @@ import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,6 +46,7 @@ import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.settings.HalfSettings;
+import org.larchmq.broker.settings.TlsSettings;
 import org.larchmq.jms.destination.LarchQueue;
 import org.larchmq.jms.destination.LarchTopic;
 import org.larchmq.jms.extension.Decision;
@@ -55,6 +59,8 @@ import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.Schedule;
 import org.larchmq.jms.extension.TransactionalProducer;
 import org.larchmq.routing.SlotTable;
+import org.larchmq.tls.SelfSigned;
+import org.larchmq.tls.TlsFiles;
 
 /** The JMS API and the extensions on three real shards. Destinations under {@code keyed} are partitioned. */
 @Timeout(120)
@@ -63,6 +69,7 @@ class ShardedClientTest {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static ShardedCluster cluster;
     private static Placements placements;
+    private static Path certificate;
     /** One per shard. */
     private static List<String> keys;
 
@@ -73,11 +80,14 @@ class ShardedClientTest {
     private final JMSContext context = open("b", "", JMSContext.AUTO_ACKNOWLEDGE);
 
     @BeforeAll
-    static void startCluster(@TempDir Path directory) {
+    static void startCluster(@TempDir Path directory) throws IOException {
+        TlsFiles files = SelfSigned.write(directory.resolve("tls"), List.of("localhost", "127.0.0.1"), 2);
+        certificate = files.certificate();
         cluster = new ShardedCluster(
                 directory,
                 settings -> settings.with(DestinationSettings.REDELIVERY_DELAYS, "0")
                         .with(DestinationSettings.RETENTION_TIME, "1h")
+                        .with(new TlsSettings(0, files, TlsSettings.ClientCertificates.NO, false))
                         .with(new HalfSettings(100, 60_000, 20, HalfSettings.Undecided.KEEP, 1_000)),
                 List::of);
         placements = new Placements(cluster.addShards("b", "c"));
@@ -149,6 +159,17 @@ class ShardedClientTest {
         assertThat(consumer.receive(20)).isNull();
         receiving.close();
         assertThat(browse()).isEmpty();
+    }
+
+    @Test
+    void aTlsClientReachesEveryShard() {
+        sendToEachShard(queue);
+        String url = "tls://localhost:" + cluster.leader("c").tlsPort() + "?trust="
+                + URLEncoder.encode(certificate.toString(), StandardCharsets.UTF_8)
+                        .replace("+", "%20");
+        try (JMSContext encrypted = new LarchConnectionFactory(url).createContext()) {
+            assertReceivesFromEachShard(encrypted.createConsumer(queue));
+        }
     }
 
     @Test

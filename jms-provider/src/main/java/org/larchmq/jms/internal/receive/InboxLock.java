@@ -17,7 +17,6 @@ import org.larchmq.jms.internal.time.Clock;
 final class InboxLock {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-
     private final Clock clock;
     private int waiting;
     private int wakeUps;

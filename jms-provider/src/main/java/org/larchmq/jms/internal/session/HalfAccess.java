@@ -5,10 +5,12 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.List;
+import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.half.HalfListeners;
 import org.larchmq.jms.internal.message.SendOptions;
 import org.larchmq.jms.internal.send.BatchMessage;
 import org.larchmq.jms.internal.send.Together;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.wire.HalfFrames;
 import org.larchmq.wire.Protocol;
 
@@ -49,7 +51,7 @@ public final class HalfAccess {
             session.checkOpen();
             return session.sender().retryingStale(() -> {
                 List<RoutingSender.Routed> routed = session.sender().route(messages);
-                SessionParts parts = RoutingSender.onlyShard(routed, "a transactional send");
+                SessionParts parts = onlyShard(routed);
                 Together encoded = parts.sender()
                         .encodeTogether(
                                 routed.stream()
@@ -63,5 +65,17 @@ public final class HalfAccess {
                         parts.binding().transport().time().currentTimeMillis());
             });
         }
+    }
+
+    private static SessionParts onlyShard(List<RoutingSender.Routed> messages) throws JMSException {
+        List<String> names = messages.stream()
+                .map(each -> each.parts().shard().name())
+                .distinct()
+                .toList();
+        if (names.size() == 1) return messages.get(0).parts();
+        throw JmsErrors.refused(
+                ErrorCode.UNSUPPORTED,
+                "the messages of a transactional send must belong to one shard, but belong to " + names
+                        + "; place their destinations together, or give them the same JMSXGroupID under one rule");
     }
 }

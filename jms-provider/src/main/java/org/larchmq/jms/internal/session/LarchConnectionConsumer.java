@@ -27,7 +27,6 @@ final class LarchConnectionConsumer implements LendingConsumer {
 
     private final SessionCore session;
     private final ConsumerPartitions consumer;
-
     private final ServerSessionPool pool;
     private final int maxMessages;
     private final CountDownLatch closed = new CountDownLatch(1);

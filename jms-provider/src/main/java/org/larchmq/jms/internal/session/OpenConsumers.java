@@ -28,7 +28,6 @@ final class OpenConsumers {
     private final Link link;
     private final SessionInbox inbox;
     private final Credits credits;
-
     private final int timeoutMillis;
 
     OpenConsumers(ShardConnection shard, Binding binding, SessionInbox inbox, Credits credits, ClientOptions options) {

@@ -110,19 +110,6 @@ final class RoutingSender {
         });
     }
 
-    /** Returns the shard of messages that must be stored together. */
-    static SessionParts onlyShard(List<Routed> messages, String what) throws JMSException {
-        List<String> names = messages.stream()
-                .map(each -> each.parts.shard().name())
-                .distinct()
-                .toList();
-        if (names.size() == 1) return messages.get(0).parts;
-        throw JmsErrors.refused(
-                ErrorCode.UNSUPPORTED,
-                "the messages of " + what + " must belong to one shard, but belong to " + names
-                        + "; place their destinations together, or give them the same JMSXGroupID under one rule");
-    }
-
     /** Repeats work that is refused with STALE_ROUTE, for at most sendTimeout. */
     <T> T retryingStale(Unchecked.Call<T> work) throws JMSException {
         return connections.retryingStale(timeoutMillis, work);

@@ -34,21 +34,17 @@ import org.larchmq.jms.internal.transaction.TransactionMessages;
 final class SessionParts implements BranchSession {
     private final SessionCore session;
     private final PendingCommits pendingCommits;
-
     private final ShardConnection shard;
     private final ProducerIdentity producer;
     private final Binding binding;
-
     private final SessionInbox inbox;
     private final Receiver receiver;
-
     private final Credits credits;
     private final Redelivery redelivery;
     private final GroupClaimer groups;
     private final OpenConsumers consumers;
     private final SessionBrowsers browsers;
     private final LentMessages lent;
-
     private final Transaction transaction;
     private final BranchWork branchWork;
     private final MessageSender sender;
