@@ -69,12 +69,9 @@ public final class Route {
     public Set<Move> moves() {
         Set<Move> moves = new LinkedHashSet<>();
         if (!rule.isChanging()) return moves;
-        if (rule.from().by() == rule.to().by()) {
-            for (int slot = 0; slot < Slots.COUNT; slot++)
-                moves.add(new Move(ownerIn(rule.from(), slot), ownerIn(rule.to(), slot)));
-        } else {
-            for (String from : ownersIn(rule.from())) finalOwners().forEach(to -> moves.add(new Move(from, to)));
-        }
+        if (rule.from().by() == rule.to().by() && !isWhole(rule.to()))
+            return rule.from().movesTo(rule.to());
+        for (String from : ownersIn(rule.from())) finalOwners().forEach(to -> moves.add(new Move(from, to)));
         moves.removeIf(move -> move.from().equals(move.to()));
         return moves;
     }

@@ -43,7 +43,7 @@ public final class RulePatterns {
 
     /** Whether a pattern matches a name, or all names of another pattern. */
     public static boolean covers(String pattern, String name) {
-        return isPrefix(pattern) ? name.startsWith(prefixOf(pattern)) : pattern.equals(name);
+        return isPrefix(pattern) ? name.regionMatches(0, pattern, 0, pattern.length() - 1) : pattern.equals(name);
     }
 
     /** Returns the patterns that cover a name or pattern, from the least to the most specific. */

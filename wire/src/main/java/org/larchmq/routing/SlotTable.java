@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ByteReader;
@@ -26,6 +28,11 @@ public final class SlotTable {
     private final By by;
     private final List<String> owners;
     private final List<String> shards;
+
+    /** A change asks for the same moves once per destination. */
+    private volatile @Nullable Moves lastMoves;
+
+    private record Moves(List<String> targetOwners, Set<Route.Move> moves) {}
 
     private SlotTable(By by, List<String> owners) {
         this.by = by;
@@ -52,6 +59,17 @@ public final class SlotTable {
 
     public int slotsOf(String shard) {
         return Collections.frequency(owners, shard);
+    }
+
+    Set<Route.Move> movesTo(SlotTable target) {
+        Moves last = lastMoves;
+        if (last != null && last.targetOwners.equals(target.owners)) return last.moves;
+        Set<Route.Move> moves = new LinkedHashSet<>();
+        for (int slot = 0; slot < Slots.COUNT; slot++)
+            if (!owner(slot).equals(target.owner(slot))) moves.add(new Route.Move(owner(slot), target.owner(slot)));
+        last = new Moves(target.owners, Collections.unmodifiableSet(moves));
+        lastMoves = last;
+        return last.moves;
     }
 
     /** Returns an even table over the given shards that moves as few slots as possible. No shard both gives and takes. */
@@ -92,7 +110,7 @@ public final class SlotTable {
 
     @Override
     public int hashCode() {
-        return Objects.hash(by, owners);
+        return Objects.hash(by, shards);
     }
 
     @Override

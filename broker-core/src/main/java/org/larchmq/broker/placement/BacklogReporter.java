@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
@@ -24,7 +25,7 @@ final class BacklogReporter {
     private final Ownership ownership;
     private final DestinationPolicy policy;
     private final Dispatcher dispatcher;
-    private final Map<Long, SealedBacklog> byFence = new HashMap<>();
+    private final Map<Seal, SealedBacklog> backlogs = new HashMap<>();
 
     BacklogReporter(ShardState state, Ownership ownership, DestinationPolicy policy, Dispatcher dispatcher) {
         this.state = state;
@@ -37,7 +38,7 @@ final class BacklogReporter {
         List<PlacementRule> sealed = ownership.routes().rules().stream()
                 .filter(BacklogReporter::isSealed)
                 .toList();
-        byFence.keySet().retainAll(sealed.stream().map(PlacementRule::fence).toList());
+        backlogs.keySet().retainAll(sealed.stream().map(Seal::of).collect(Collectors.toSet()));
         sealed.forEach(this::backlogOf);
     }
 
@@ -46,15 +47,15 @@ final class BacklogReporter {
     }
 
     private SealedBacklog backlogOf(PlacementRule rule) {
-        return byFence.computeIfAbsent(rule.fence(), absent -> snapshot(ownership.routes(), List.of(rule)));
+        return backlogs.computeIfAbsent(Seal.of(rule), absent -> snapshot(ownership.routes(), List.of(rule)));
     }
 
     private SealedBacklog snapshot(Routes routes, List<PlacementRule> rules) {
-        return new SealedBacklog(
-                state,
-                destination -> rules.stream()
-                        .anyMatch(
-                                rule -> Partitions.givesSlots(ownership.self(), routes, rule.pattern(), destination)));
+        return new SealedBacklog(state, destination -> {
+            for (PlacementRule rule : rules)
+                if (Partitions.givesSlots(ownership.self(), routes, rule.pattern(), destination)) return true;
+            return false;
+        });
     }
 
     /** Answers {@link ShardQuery.Kind#BACKLOG}; for proposed rules, as if they were sealed now. */

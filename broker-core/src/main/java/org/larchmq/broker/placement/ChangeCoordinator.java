@@ -1,8 +1,11 @@
 package org.larchmq.broker.placement;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -41,11 +44,17 @@ final class ChangeCoordinator {
     /** An unset rule without former owners only fences off clients that were disconnected during its last change. */
     private static final int MAX_TOMBSTONES = 256;
 
+    /** Each version is pushed to all clients, so rules that are ready at about the same time advance together. */
+    private static final long BATCH_MILLIS = 50;
+
     private final CommitCycle cycle;
     private final Ownership ownership;
     private final TopicSubscriptions subscriptions;
     private final ShardQueries queries;
     private final Set<PlacementRule> running = new HashSet<>();
+
+    /** The rules whose phase is complete, each with the former owners to prune. */
+    private final Map<PlacementRule, List<String>> ready = new LinkedHashMap<>();
 
     ChangeCoordinator(CommitCycle cycle, Topology topology, ShardQueries queries) {
         this.cycle = cycle;
@@ -59,7 +68,7 @@ final class ChangeCoordinator {
         Routes routes = ownership.routes();
         List<PlacementRule> changing =
                 routes.rules().stream().filter(PlacementRule::isChanging).toList();
-        running.retainAll(changing);
+        running.retainAll(Set.copyOf(changing));
         for (PlacementRule rule : changing) if (running.add(rule)) poll(rule, 0);
         if (routes.isSharded())
             cycle.later(() -> Retries.attempt(ownership.update().rememberLocalQueues(routes.localQueues())::write));
@@ -69,11 +78,9 @@ final class ChangeCoordinator {
         if (!running.contains(rule)) return;
         checkPhase(rule, report -> {
             long nextMillis = Retries.nextDelayMillis(delayMillis, report);
-            Runnable retry = () -> cycle.runLater(nextMillis, () -> poll(rule, nextMillis));
-            if (!report.isClear()) retry.run();
-            else if (rule.phase() == Phase.RELEASING)
-                findUnusedFormerOwners(rule, unused -> advance(rule, unused, retry));
-            else advance(rule, List.of(), retry);
+            if (!report.isClear()) cycle.runLater(nextMillis, () -> poll(rule, nextMillis));
+            else if (rule.phase() == Phase.RELEASING) findUnusedFormerOwners(rule, unused -> markReady(rule, unused));
+            else markReady(rule, List.of());
         });
     }
 
@@ -119,11 +126,24 @@ final class ChangeCoordinator {
                         .toList()));
     }
 
-    private void advance(PlacementRule rule, List<String> pruned, Runnable retry) {
-        if (!running.contains(rule)) return;
-        PlacementRule next = rule.advance(ownership.nextVersion());
-        if (Retries.attempt(() -> write(List.of(next.withFormer(next.former().without(pruned)))))
-                .isPresent()) retry.run();
+    private void markReady(PlacementRule rule, List<String> unusedOwners) {
+        ready.put(rule, unusedOwners);
+        if (ready.size() >= running.size()) advanceReady();
+        else if (ready.size() == 1) cycle.runLater(BATCH_MILLIS, this::advanceReady);
+    }
+
+    private void advanceReady() {
+        ready.keySet().retainAll(running);
+        if (ready.isEmpty()) return;
+        List<PlacementRule> batch = List.copyOf(ready.keySet());
+        List<PlacementRule> advanced = new ArrayList<>();
+        ready.forEach((rule, unusedOwners) -> {
+            PlacementRule next = rule.advance(ownership.nextVersion());
+            advanced.add(next.withFormer(next.former().without(unusedOwners)));
+        });
+        ready.clear();
+        if (Retries.attempt(() -> write(advanced)).isPresent())
+            cycle.runLater(Retries.MAX_DELAY_MILLIS, () -> batch.forEach(rule -> poll(rule, 0)));
     }
 
     /** Writes rules, together with the definitions of the durable subscriptions that thereby leave main or return to it. */

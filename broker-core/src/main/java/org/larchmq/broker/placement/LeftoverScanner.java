@@ -51,8 +51,11 @@ final class LeftoverScanner {
             return;
         }
         Routes next = ownership.routes().with(query.proposed());
-        List<Destination> lost = state.destinations().stream()
-                .filter(each -> !each.isTraceTopic() && isLost(next, each.kind(), each.name()))
+        List<Destination> lost = query.proposed().stream()
+                .flatMap(rule ->
+                        state.destinations().stream().filter(each -> Partitions.mayAffect(rule.pattern(), each)))
+                .distinct()
+                .filter(each -> isLost(next, each.kind(), each.name()))
                 .toList();
         List<String> sample = lost.stream().limit(1).map(Destination::name).toList();
         List<String> stored = contents(lost);

@@ -61,7 +61,7 @@ final class OwnerPreparation {
             List<String> obstacles = new ArrayList<>(report.obstacles());
             Retries.attempt(() -> report.items().forEach(this::declare))
                     .ifPresent(refusal -> obstacles.add(refusal.why()));
-            copied.retainAll(ownership.routes().rules());
+            copied.retainAll(Set.copyOf(ownership.routes().rules()));
             if (obstacles.isEmpty()) copied.add(rule);
             reply.accept(ShardReport.ofObstacles(obstacles));
         });

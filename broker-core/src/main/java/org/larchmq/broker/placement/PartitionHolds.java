@@ -3,10 +3,10 @@ package org.larchmq.broker.placement;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +24,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.PlacementRule.Phase;
 import org.larchmq.routing.Route;
+import org.larchmq.routing.RulePatterns;
 
 /**
  * The new owner's side of a release: holds back a partition until each shard that gave it slots has reported it drained.
@@ -39,7 +40,7 @@ final class PartitionHolds {
     private final DestinationPolicy policy;
     private final ShardQueries queries;
     private final Pauses pauses;
-    private final Map<Long, IncomingChange> byFence = new TreeMap<>();
+    private final Map<Seal, IncomingChange> changes = new LinkedHashMap<>();
 
     PartitionHolds(
             Foundation core, Ownership ownership, DestinationPolicy policy, ShardQueries queries, Pauses pauses) {
@@ -52,8 +53,8 @@ final class PartitionHolds {
     }
 
     boolean isHeld(Subscription subscription) {
-        if (byFence.isEmpty()) return false;
-        for (IncomingChange change : byFence.values()) {
+        if (changes.isEmpty()) return false;
+        for (IncomingChange change : changes.values()) {
             if (change.concerns(subscription) && !change.isDrained(subscription))
                 return Partitions.keepsOrder(policy, subscription.destination());
         }
@@ -61,30 +62,33 @@ final class PartitionHolds {
     }
 
     int count() {
-        return byFence.isEmpty()
+        return changes.isEmpty()
                 ? 0
-                : (int) subscriptions().filter(this::isHeld).count();
+                : (int) subscriptions(RulePatterns.ALL).filter(this::isHeld).count();
     }
 
-    private Stream<Subscription> subscriptions() {
-        return core.state().destinations().stream().flatMap(destination -> destination.subscriptions().stream());
+    private Stream<Subscription> subscriptions(String pattern) {
+        return core.state().destinations().stream()
+                .filter(destination -> Partitions.mayAffect(pattern, destination))
+                .flatMap(destination -> destination.subscriptions().stream());
     }
 
     void routesChanged() {
-        Set<Long> running = new HashSet<>();
+        Set<Seal> running = new HashSet<>();
         for (PlacementRule rule : ownership.routes().rules()) {
             if (rule.phase() != Phase.RELEASING || !rule.route().takers().contains(ownership.self())) continue;
-            running.add(rule.fence());
+            running.add(Seal.of(rule));
             IncomingChange change = new IncomingChange(rule);
-            if (byFence.putIfAbsent(rule.fence(), change) == null)
+            if (changes.putIfAbsent(Seal.of(rule), change) == null)
                 giversIn(rule.route().moves()).forEach(giver -> change.poll(giver, 0));
         }
-        if (byFence.keySet().retainAll(running)) pauses.settingsChanged();
+        if (changes.keySet().retainAll(running)) pauses.settingsChanged();
     }
 
     /** Drops the durable records of finished changes. */
     void forgetFinished() {
-        for (long fence : released.fences()) if (!byFence.containsKey(fence)) log(fence, List.of());
+        for (long fence : released.fences())
+            if (changes.keySet().stream().noneMatch(seal -> seal.fence() == fence)) log(fence, List.of());
     }
 
     /** A full disk is harmless here: without the entry, the next leader asks the old owners again. */
@@ -113,6 +117,7 @@ final class PartitionHolds {
 
         boolean concerns(Subscription subscription) {
             return subscription.isDurable()
+                    && Partitions.mayAffect(rule.pattern(), subscription.destination())
                     && !giversOf(subscription).isEmpty()
                     && !released.contains(rule.fence(), subscription);
         }
@@ -131,9 +136,20 @@ final class PartitionHolds {
             return true;
         }
 
+        /** The log names only the fence, so a wildcard's release under one rule must not count for another one sealed with it. */
+        boolean sharesFence(Subscription subscription) {
+            Destination topic = subscription.destination();
+            return topic.isPattern()
+                    && ownership.routes().sources(topic.kind(), topic.name()).stream()
+                            .map(Route::rule)
+                            .anyMatch(other -> other.isChanging()
+                                    && other.fence() == rule.fence()
+                                    && !other.pattern().equals(rule.pattern()));
+        }
+
         void poll(String giver, long delayMillis) {
             queries.ask(List.of(giver), new ShardQuery(ShardQuery.Kind.BACKLOG, rule.pattern()), report -> {
-                if (!byFence.containsKey(rule.fence())) return;
+                if (!changes.containsKey(Seal.of(rule))) return;
                 if (report.isComplete()) update(giver, new HashSet<>(report.items()));
                 if (report.isClear()) return;
                 long nextMillis = Retries.nextDelayMillis(delayMillis, report);
@@ -145,8 +161,9 @@ final class PartitionHolds {
         void update(String giver, Set<String> pending) {
             Set<String> known = pendingByGiver.putIfAbsent(giver, pending);
             if (known != null && !known.retainAll(pending)) return;
-            List<Integer> ids = subscriptions()
-                    .filter(subscription -> concerns(subscription) && isDrained(subscription))
+            List<Integer> ids = subscriptions(rule.pattern())
+                    .filter(subscription ->
+                            concerns(subscription) && isDrained(subscription) && !sharesFence(subscription))
                     .map(Subscription::id)
                     .toList();
             for (int from = 0; from < ids.size(); from += IDS_PER_ENTRY)

@@ -8,6 +8,7 @@ import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.Wildcards;
 import org.larchmq.routing.Route;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.RulePatterns;
@@ -31,10 +32,16 @@ final class Partitions {
                 : destination.toString();
     }
 
+    /** A cheap test that rules out most destinations. */
+    static boolean mayAffect(String pattern, Destination destination) {
+        if (destination.isTraceTopic()) return false;
+        return RulePatterns.covers(pattern, destination.name())
+                || (destination.isTopic() && Wildcards.isPattern(destination.name()));
+    }
+
     /** Returns the moves by which the change of one rule affects a destination. */
     static List<Route.Move> moves(Routes routes, String pattern, Destination destination) {
-        if (destination.isTraceTopic()
-                || (!destination.isPattern() && !RulePatterns.covers(pattern, destination.name()))) return List.of();
+        if (!mayAffect(pattern, destination)) return List.of();
         List<Route> sources = destination.isPattern()
                 ? routes.sources(DestinationKind.TOPIC, destination.name())
                 : List.of(routes.route(destination.name()));
@@ -45,8 +52,9 @@ final class Partitions {
     }
 
     static boolean givesSlots(String shard, Routes routes, String pattern, Destination destination) {
-        return moves(routes, pattern, destination).stream()
-                .anyMatch(move -> move.from().equals(shard));
+        return mayAffect(pattern, destination)
+                && moves(routes, pattern, destination).stream()
+                        .anyMatch(move -> move.from().equals(shard));
     }
 
     /** Dead-letter queues have no order across shards, and often no consumer that would drain them. */

@@ -23,7 +23,7 @@ import org.larchmq.routing.SlotTable;
 public final class PlacementRun {
     private static final int STEP_MILLIS = 10;
     private static final int STEPS = 1_500;
-    private static final List<String> PATTERNS = List.of("s.>", "s.>", "s.q", "s.t.>", ">");
+    private static final List<String> PATTERNS = List.of("s.>", "s.>", "s.q", "s.t.>", "s.t.a", ">");
 
     public final SimulatedShards shards;
     public final GroupHistory history = new GroupHistory();

@@ -23,6 +23,7 @@ import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.PlacementRule.Phase;
 import org.larchmq.routing.SlotTable.By;
 import org.larchmq.routing.Slots;
@@ -429,5 +430,18 @@ class PlacementScenariosTest {
         assertThat(Stream.of("q.known", "q.unknown").map(attach))
                 .containsExactly(ErrorCode.OK, ErrorCode.INVALID_DESTINATION);
         assertThat(define("q.unknown", "").code()).isEqualTo(ErrorCode.INVALID_DESTINATION);
+    }
+
+    @Test
+    void drainAdvancesAllRulesTogetherAndAWildcardWaitsForEach() {
+        for (int i = 0; i < 10; i++) place("t." + i, "c");
+        define("t.*", "");
+        store("c", TOPIC, "t.7", new Draft());
+        long before = state("main").metadata().version();
+        admin(admin -> admin.drain("c", false, false));
+        assertThat(shards.routes().rules()).extracting(PlacementRule::phase).containsOnly(Phase.RELEASING);
+        assertThat(shards.routes().version() - before).isEqualTo(3);
+        assertThat(shards.broker("main").shard.administrator().placement().heldPartitions())
+                .isOne();
     }
 }
