@@ -10,6 +10,12 @@ replicas: 3
 # Whether the first pod makes the cluster. Set it for the first installation, and take it back afterwards.
 bootstrap: false
 
+# Further shards by name, each a StatefulSet; the top-level values describe the shard "main". For example:
+#   b: {replicas: 3, bootstrap: true, storage: {size: 100Gi}}
+# A shard has its own replicas (required), bootstrap and maintenance. It inherits all other values, and may override image,
+# storage, resources, nodeSelector, tolerations, javaOptions and settings.
+shards: {}
+
 # A Secret with tls.crt, tls.key and ca.crt. The certificate is for servers and clients, and has the names
 # *.RELEASE-brokers.NAMESPACE.svc.cluster.local and RELEASE.NAMESPACE.svc.cluster.local.
 tlsSecret: larchmq-tls
@@ -36,6 +42,7 @@ resources:
     memory: 2Gi
 
 # No two brokers share a value of this node label. Empty lets them share a node, and so its failure.
+# With another label, such as topology.kubernetes.io/zone, the rule applies within each shard.
 spreadOver: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []

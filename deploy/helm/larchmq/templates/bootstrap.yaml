@@ -1,10 +1,13 @@
+{{- define "larchmq.bootstrap" -}}
 # Kept apart from the pods, so that a change restarts none of them.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "larchmq.name" . }}
+  name: {{ include "larchmq.shardName" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "larchmq.labels" . | nindent 4 }}
+  labels: {{- include "larchmq.shardLabels" . | nindent 4 }}
 data:
   BOOTSTRAP: {{ .Values.bootstrap | quote }}
   MAINTENANCE: {{ join " " .Values.maintenance | quote }}
+{{- end -}}
+{{ include "larchmq.eachShard" (list "larchmq.bootstrap" .) }}

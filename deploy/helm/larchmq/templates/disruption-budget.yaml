@@ -1,10 +1,12 @@
+{{- define "larchmq.disruptionBudget" -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "larchmq.name" . }}
+  name: {{ include "larchmq.shardName" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "larchmq.labels" . | nindent 4 }}
+  labels: {{- include "larchmq.shardLabels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
-  selector:
-    matchLabels: {{- include "larchmq.labels" . | nindent 6 }}
+  selector: {{- include "larchmq.shardSelector" . | nindent 4 }}
+{{- end -}}
+{{ include "larchmq.eachShard" (list "larchmq.disruptionBudget" .) }}

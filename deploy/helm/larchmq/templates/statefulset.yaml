@@ -1,14 +1,20 @@
+{{- define "larchmq.statefulSet" -}}
 {{- $domain := include "larchmq.domain" . }}
 {{- $seeds := list }}
 {{- range until (int .Values.replicas) }}
+{{- $seeds = append $seeds (printf "%s-%d.%s:5682" (include "larchmq.shardName" $) . $domain) }}
+{{- end }}
+{{- if .Shard }}
+{{- range until (int .Main.replicas) }}
 {{- $seeds = append $seeds (printf "%s-%d.%s:5682" (include "larchmq.name" $) . $domain) }}
+{{- end }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "larchmq.name" . }}
+  name: {{ include "larchmq.shardName" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "larchmq.labels" . | nindent 4 }}
+  labels: {{- include "larchmq.shardLabels" . | nindent 4 }}
 spec:
   serviceName: {{ include "larchmq.name" . }}-brokers
   replicas: {{ .Values.replicas }}
@@ -17,10 +23,10 @@ spec:
   # An update waits until name caches have a pod's new address: that pod may lead as soon as the next one stops.
   minReadySeconds: 30
   selector:
-    matchLabels: {{- include "larchmq.labels" . | nindent 6 }}
+    matchLabels: {{- include "larchmq.shardLabels" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "larchmq.labels" . | nindent 8 }}
+      labels: {{- include "larchmq.shardLabels" . | nindent 8 }}
         {{- with .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -41,7 +47,11 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: {{ .Values.spreadOver }}
               labelSelector:
+                {{- if eq .Values.spreadOver "kubernetes.io/hostname" }}
                 matchLabels: {{- include "larchmq.labels" . | nindent 18 }}
+                {{- else }}
+                {{- include "larchmq.shardSelector" . | nindent 16 }}
+                {{- end }}
       {{- end }}
       containers:
         - name: broker
@@ -66,6 +76,9 @@ spec:
             - --set=admin.host=0.0.0.0
             - --set=admin.port=5681
             - --cluster={{ include "larchmq.name" . }}
+            {{- with .Shard }}
+            - --shard={{ . }}
+            {{- end }}
             - --set=cluster.replicas={{ .Values.replicas }}
             - --set=cluster.advertise=$(POD).{{ $domain }}
             - --set=cluster.members=*.{{ $domain }}
@@ -83,7 +96,7 @@ spec:
             - {{ printf "--set=%s=%v" $name $value | quote }}
             {{- end }}
           envFrom:
-            - configMapRef: {name: {{ include "larchmq.name" . }}}
+            - configMapRef: {name: {{ include "larchmq.shardName" . }}}
           env:
             - name: POD
               valueFrom:
@@ -144,3 +157,5 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- end -}}
+{{ include "larchmq.eachShard" (list "larchmq.statefulSet" .) }}
