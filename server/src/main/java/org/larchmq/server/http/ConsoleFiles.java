@@ -42,6 +42,7 @@ final class ConsoleFiles {
             "pages/clients.js",
             "pages/pending.js",
             "pages/security.js",
+            "pages/shards.js",
             "console.css",
             "larch.svg",
             "preact/preact.module.js",

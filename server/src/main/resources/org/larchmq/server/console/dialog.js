@@ -2,12 +2,13 @@
 import {h} from 'preact';
 import {useLayoutEffect, useRef, useState} from 'preact/hooks';
 import {given, may, post, share, shared} from './api.js';
-import {count} from './format.js';
+import {count, sentence} from './format.js';
 import {buttons, code, column, failure, foreign, link, note, submitted, table} from './widgets.js';
 
 /**
  * A button for an operation, unless the user may not call it. Options: values (fixed parameters), fields (inputs), convert (from
- * the inputs to parameters), destroys, title, help, then (the address to go to afterwards).
+ * the inputs to parameters), previews (a dry run comes first), destroys (also warns), title, help,
+ * then (the address to go to afterwards).
  * The dialog keeps the values of the click, so that a list which refreshes behind it cannot change what is confirmed.
  */
 export function action(label, operation, options) {
@@ -16,7 +17,9 @@ export function action(label, operation, options) {
   return may(operation) && h('button', {type: 'button', class: deletes ? 'deletes' : null, onClick: open}, label);
 }
 
-const noticeOf = ({summary, job, jobs = [job]}) => job ? jobs.map(jobNotice) : foreign(`${summary}.`);
+const summaryOf = summary => foreign(summary.replace(/\.?$/, '.'));
+const detailList = details => details?.length > 0 && h('ul', null, details.map(text => h('li', null, foreign(sentence(text)))));
+const noticeOf = ({summary, details, job, jobs = [job]}) => job ? jobs.map(jobNotice) : [summaryOf(summary), detailList(details)];
 
 function jobNotice(job) {
   const stayed = job.held + job.failed;
@@ -27,7 +30,7 @@ function jobNotice(job) {
   ];
 }
 
-export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, then}) {
+export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, previews = destroys, then}) {
   const element = useRef();
   const edits = useRef(0);
   const [{busy, problem, preview}, setState] = useState({});
@@ -49,7 +52,7 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
     setState({busy: true, preview});
     try {
       const parameters = preview?.parameters ?? {...values, ...convert(inputs)};
-      if (destroys && !preview) return await showPreview(parameters);
+      if (previews && !preview) return await showPreview(parameters);
       const outcome = await post(operation, parameters);
       close();
       if (then) history.pushState(null, '', then);
@@ -61,7 +64,7 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
 
   useLayoutEffect(() => {
     element.current.showModal();
-    if (destroys && fields.length === 0) submit({});
+    if (previews && fields.length === 0) submit({});
   }, []);
 
   return h('dialog', {ref: element, 'aria-labelledby': 'dialog-title', onClose: () => share({dialog: null})},
@@ -70,12 +73,13 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
       help && note(help),
       fields,
       problem && failure(problem),
-      preview && h('p', {class: 'banner warning', role: 'status'}, foreign(`${preview.summary}.`), ' This cannot be undone.'),
-      preview?.sample.length > 0 && table(
+      preview && h('p', {class: 'banner warning', role: 'status'}, summaryOf(preview.summary), destroys && ' This cannot be undone.'),
+      detailList(preview?.details),
+      preview?.sample?.length > 0 && table(
         [column('Sample', row => code(row.id)), column('Body', row => code(row.preview))], preview.sample.slice(0, 3)),
       buttons(
         h('button', {type: 'button', onClick: close}, 'Back'),
         // The second click of a double click on Preview must not confirm.
-        h('button', {class: preview ? 'danger' : 'primary', onClick: event => event.detail > 1 && event.preventDefault()},
-          destroys && !preview ? 'Preview' : label))));
+        h('button', {class: preview && destroys ? 'danger' : 'primary', onClick: event => event.detail > 1 && event.preventDefault()},
+          previews && !preview ? 'Preview' : label))));
 }

@@ -20,6 +20,9 @@ export const isTopic = destination => destination.startsWith('topic://');
 
 export const nameOf = destination => destination.replace(/^(queue|topic):\/\//, '');
 
+/** The shards that hold a destination, including those that did not respond. */
+export const shardsOf = ({figures, missingShards = []}) => [...new Set([...figures.shards ?? [], ...missingShards])];
+
 export function size(bytes) {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${number(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;

@@ -13,6 +13,7 @@ import {Overview, Settings} from './pages/overview.js';
 import {Jobs, Schedule, Transactions} from './pages/pending.js';
 import {Search, searchBox} from './pages/search.js';
 import {Audit, Security} from './pages/security.js';
+import {Placement, Shards} from './pages/shards.js';
 import {Subscription, Subscriptions} from './pages/subscriptions.js';
 
 const PAGES = [
@@ -29,6 +30,8 @@ const PAGES = [
   {name: 'connection', title: 'Connection', view: Connection, needs: 'connection show', below: 'connections'},
   {name: 'transactions', title: 'Transactions', view: Transactions, needs: 'transactions list'},
   {name: 'jobs', title: 'Jobs', view: Jobs, needs: 'job list'},
+  {name: 'shards', title: 'Shards', view: Shards, needs: 'shard list'},
+  {name: 'placement', title: 'Placement', view: Placement, needs: 'placement show', below: 'shards'},
   {name: 'security', title: 'Security', view: Security, needs: 'user list'},
   {name: 'audit', title: 'Audit log', view: Audit, needs: 'audit'},
   {name: 'settings', title: 'Settings', view: Settings, needs: 'settings'},
@@ -101,8 +104,8 @@ function Frame() {
     h('main', {tabindex: -1},
       upgradeBanner(),
       content(page),
-      h('div', {class: 'notice', role: 'status'}, shared.notice && h('p', {class: 'banner ok'},
-        h('span', null, shared.notice), h('button', {onClick: () => share({notice: ''})}, 'Dismiss'))),
+      h('div', {class: 'notice', role: 'status'}, shared.notice && h('div', {class: 'banner ok'},
+        h('div', null, shared.notice), h('button', {onClick: () => share({notice: ''})}, 'Dismiss'))),
       shared.dialog && h(Dialog, shared.dialog)));
 }
 

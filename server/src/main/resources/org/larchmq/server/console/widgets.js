@@ -110,7 +110,11 @@ export function field(name, label, {options, value = '', rows, ...attributes} = 
   return h('label', {key: name + value}, h('span', null, label, attributes.type === 'datetime-local' && ` (${zone()})`), control);
 }
 
-export const checkbox = (name, label) => h('label', {class: 'checkbox'}, h('input', {type: 'checkbox', name}), label);
+export const checkbox = (name, label, defaultChecked = false) =>
+  h('label', {class: 'checkbox'}, h('input', {type: 'checkbox', name, defaultChecked}), label);
+
+/** The arguments of field() for a choice among the partitions of a destination; false if it has only one. */
+export const partitionChoice = shards => shards?.length > 1 && ['shard', 'Partition', {options: [['', 'All'], ...shards]}];
 
 /** Handles the submission of a form with its values. */
 export const submitted = handle => event => {
@@ -121,6 +125,6 @@ export const submitted = handle => event => {
 /** A form whose values go into the address; each field is the arguments of field(). */
 export function filters(verb, ...fields) {
   return h('form', {class: 'filters', onSubmit: submitted(values => location.hash = here(values))},
-    fields.map(([name, label, options]) => field(name, label, {...options, value: route().values[name]})),
+    fields.filter(Boolean).map(([name, label, options]) => field(name, label, {...options, value: route().values[name]})),
     h('button', null, verb));
 }

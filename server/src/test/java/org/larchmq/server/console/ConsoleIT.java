@@ -56,6 +56,7 @@ class ConsoleIT extends ConsoleFixture {
             new Visit("connections", "connections", ConsoleRole.VIEWER, "messages sent"),
             new Visit("connection", "connection?id=1", ConsoleRole.VIEWER, "clicks"),
             new Visit("transactions", "transactions", ConsoleRole.VIEWER, "1:01:01"),
+            new Visit("shards", "shards", ConsoleRole.VIEWER, "no placement rules"),
             new Visit("jobs", "jobs", ConsoleRole.VIEWER, "copy from"),
             new Visit(
                     "security",
@@ -370,6 +371,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
+    @Tag("soak")
     void aFollowerShowsItsClusterAndABrokerThatIsAway() throws Exception {
         TestBrokers brokers = keep(new TestBrokers(scratch));
         brokers.startThree();

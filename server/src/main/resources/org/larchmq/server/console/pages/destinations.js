@@ -3,10 +3,10 @@ import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {charts} from '../chart.js';
 import {action} from '../dialog.js';
-import {age, count, isTopic, nameOf, number, size, time} from '../format.js';
+import {age, count, isTopic, nameOf, number, shardsOf, size, time} from '../format.js';
 import {here, href} from '../route.js';
 import {
-  actions, badge, buttons, column, destinationLink, field, figure, filters, foreign, heading, list, loaded, note, table, tabs, tiles,
+  actions, badge, buttons, column, destinationLink, field, figure, filters, foreign, heading, link, list, loaded, note, table, tabs, tiles,
 } from '../widgets.js';
 import {consumers} from './clients.js';
 import {messages, sendAction} from './messages.js';
@@ -54,11 +54,11 @@ export function Destination({values}) {
   const destination = values.name ?? '';
   const shown = useAnswer('destination show', {destination});
   const history = useAnswer('history', {destination});
-  const retention = useAnswer('destination retention', {destination}).answer?.items[0];
+  const retention = useAnswer('destination retention', {destination});
   const figures = shown.answer?.figures;
   return [
     heading([foreign(nameOf(destination)), badge(isTopic(destination) ? 'topic' : 'queue'), figures && marks(figures)],
-      figures && destinationActions(figures, retention)),
+      figures && destinationActions(figures, retention.answer?.items[0])),
     loaded(shown, () => [
       tiles(
         ['Ready', number(figures.ready), figures.oldestSeconds > 0 && `oldest pending: ${age(figures.oldestSeconds)}`],
@@ -77,7 +77,7 @@ function destinationActions({destination, paused}, retention) {
   const values = {destination};
   return [
     sendAction(destination),
-    retention && !isTopic(destination) && replayAction({queue: destination}),
+    retention && !isTopic(destination) && replayAction({queue: destination}, retention),
     paused
       ? action('Resume', 'destination resume', {values, help: 'Consumers receive messages again.'})
       : action('Pause', 'destination pause', {values, help: 'Delivery stops until you resume it, even across restarts. Producers can still send.'}),
@@ -88,12 +88,13 @@ function destinationActions({destination, paused}, retention) {
 
 const tabLink = (tab, text) => h('a', {href: here({tab})}, text);
 
-const pending = ({destination: queue, forDeadLetters, delayed}, values) => messages({queue}, values, {
+const pending = ({destination: queue, forDeadLetters, delayed}, shards, values) => messages({queue}, values, {
+  shards,
   forDeadLetters,
   empty: delayed > 0 ? ['No message is due yet.', tabLink('Delayed', `Show ${count(delayed, 'delayed message')}`)] : 'The queue is empty.',
 });
 
-function retained(queue, retention, values) {
+function retained(queue, retention, shards, values) {
   if (!retention) {
     return h('p', {class: 'empty'}, 'Retention is off, so consumed messages cannot be replayed.', tabLink('Settings', 'See the setting retention.time'));
   }
@@ -101,20 +102,25 @@ function retained(queue, retention, values) {
     note(`${count(retention.messages, 'message')} (${size(retention.sizeBytes)}) retained since ${time(retention.since)}.`,
       isTopic(queue) && ' To replay them, open a subscription.'),
     retention.truncated && h('p', {class: 'banner warning'}, 'Retention is shorter than configured, because of a broker-wide limit or low disk space.'),
-    may('message browse') && messages({queue, retained: true}, values, {empty: 'No messages are retained yet.'}),
+    may('message browse') && messages({queue, retained: true}, values, {shards, empty: 'No messages are retained yet.'}),
   ];
 }
 
-function details({figures, settings, partitions}, retention, values) {
+function details(answer, retention, values) {
+  const {figures, settings, partitions} = answer;
+  const shards = shardsOf(answer);
   const destination = figures.destination;
   const isQueue = !isTopic(destination);
   const parts = {
-    Messages: isQueue && may('message browse') && (() => pending(figures, values)),
+    Messages: isQueue && may('message browse') && (() => pending(figures, shards, values)),
     Subscriptions: !isQueue && (() => subscriptions(destination)),
     Consumers: () => consumers({destination}),
     Delayed: () => [figures.delayed > 0 && buttons(cancelAllAction(destination)), delayedMessages(destination)],
-    Retained: () => retained(destination, retention, values),
-    Partitions: partitions && (() => table([column('Shard', 'shard'), ...STATISTICS.map(each => ({...each, sort: null}))], partitions)),
+    Retained: () => loaded(retention, ({items}) => retained(destination, items[0], shards, values)),
+    Partitions: partitions && (() => [
+      table([column('Shard', 'shard'), ...STATISTICS.map(each => ({...each, sort: null}))], partitions),
+      !figures.forDeadLetters && !figures.temporary && note(link('placement', {pattern: nameOf(destination)}, 'Show its placement')),
+    ]),
     'Message groups': isQueue && may('keys list') && (() => keys(destination)),
     Settings: () => settingTable(destination, settings),
   };

@@ -27,7 +27,7 @@ export const failureFacts = trail => !trail ? [] : [
 ];
 
 /** The state of a found copy in its queue, or in each subscription of its topic. */
-export function deliveryStates({id, destination: queue, state, subscriptions, omittedSubscriptions, message}) {
+export function deliveryStates({id, shard, destination: queue, state, subscriptions, omittedSubscriptions, message}) {
   if (subscriptions.length === 0 || !isTopic(queue) && state !== 'pending') return null;
   return [
     table([
@@ -37,7 +37,7 @@ export function deliveryStates({id, destination: queue, state, subscriptions, om
       column('Consumer', 'holder'),
       figure('Failed attempts', 'attempts'),
       isTopic(queue) && message.retained && may('seek') && actions(({name: subscription, client}) =>
-        subscription && replayAction({queue, subscription, client}, id)),
+        subscription && replayAction({queue, subscription, client}, {id, shard})),
     ], subscriptions),
     omittedSubscriptions > 0 && note(`Not shown: ${count(omittedSubscriptions, 'further subscription')}.`),
   ];
@@ -50,14 +50,14 @@ function Deliveries({queue, message: {id, place}}) {
   });
 }
 
-function messageActions(source, {id, place, trail, retained}) {
+function messageActions(source, {shard, message: {id, place, trail, retained}}) {
   const {queue} = source;
   if (!place) return delayedActions(id, href('destination', {name: queue, tab: 'Delayed'}));
   const one = (label, operation, ...fields) => action(label, operation,
     {title: `${label} this message`, destroys: true, values: {...source, place, id}, fields, then: listAddress(source)});
   return [
     trail?.reason && !source.retained && redriveAction({queue, place, id}, {then: href('search', {q: id})}),
-    retained && !isTopic(queue) && replayAction(source, id),
+    retained && !isTopic(queue) && replayAction(source, {id, shard}),
     !source.retained && one('Move', 'message move', targetField()),
     one('Copy', 'message copy', targetField()),
     one('Delete', 'message delete'),
@@ -76,11 +76,12 @@ export function Message({values}) {
   const shown = useAnswer(place ? 'message show' : 'schedule show', {...source, place, id}, false);
   return [
     heading(['Message in ', destinationLink(queue), source.subscription && [' · ', foreign(source.subscription)]],
-      shown.answer && messageActions(source, shown.answer.message), refreshButton()),
+      shown.answer && messageActions(source, shown.answer), refreshButton()),
     loaded(shown, ({message, message: {trail}, headers, properties}) => [
       h('section', null,
         facts([
           ['State', stateOf(message, headers)],
+          ['Shard', shown.answer.shard],
           ...failureFacts(trail),
           ['Full cause', trail?.cause !== trail?.rootCause && code(trail.cause)],
           ['Last consumer', trail?.consumer && foreign(trail.consumer)],

@@ -4,7 +4,9 @@ import {given} from '../api.js';
 import {action} from '../dialog.js';
 import {size, time} from '../format.js';
 import {here, href} from '../route.js';
-import {badge, buttons, code, column, destinationLink, field, figure, filters, foreign, link, list, note, refreshButton} from '../widgets.js';
+import {
+  badge, buttons, code, column, destinationLink, field, figure, filters, foreign, link, list, note, partitionChoice, refreshButton,
+} from '../widgets.js';
 import {redriveAction} from './replay.js';
 
 export const targetField = () => field('target', 'Target queue', {required: true});
@@ -53,9 +55,10 @@ const columns = (source, forDeadLetters) => [
   {...column('Body', ({preview, trail}) => [code(preview), trail?.reason && note(foreign(trail.rootCause || trail.reason))]), kind: 'wide'},
 ];
 
-export function messages(source, {selector = '', origin, cause, reason, exception, last, since}, {forDeadLetters, empty}) {
+export function messages(source, {selector = '', origin, cause, reason, exception, last, since, shard}, {forDeadLetters, shards, empty}) {
   const form = filters('Browse',
     ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
+    partitionChoice(shards),
     ['last', 'Show', {options: [['', 'First messages'], ['true', 'Last messages']]}],
     ['since', source.retained ? 'Stored since' : 'Sent since', {type: 'datetime-local'}]);
   if (looksLikeKey(selector.trim())) {
@@ -66,7 +69,7 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
   const hasGroup = Object.keys(group).length > 0;
   const instant = since && new Date(since).toJSON();
   // Jobs can filter on the time of storage, but not on the sender's timestamp.
-  const values = {...source, ...group, ...source.retained && given({from: instant})};
+  const values = {...source, ...group, ...given({shard}), ...source.retained && given({from: instant})};
   const bulk = (label, operation, ...fields) => action(label, operation,
     {title: `${label} messages`, destroys: true, values, fields: [...fields, selectorField(selector), rateField()]});
   return [
@@ -74,7 +77,7 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
     hasGroup && note('Only dead letters with ', Object.entries(group).map(([name, value], index) => [index > 0 && ' and ', `${name} `, code(value)]), '. ',
       h('a', {href: here({origin: '', cause: '', reason: '', exception: ''})}, 'Show all')),
     h('div', {class: 'heading'},
-      buttons(note(`All ${selector || hasGroup || values.from ? 'matching ' : ''}messages${since && !values.from ? ', of any age' : ''}:`),
+      buttons(note(`All ${selector || hasGroup || shard || values.from ? 'matching ' : ''}messages${since && !values.from ? ', of any age' : ''}:`),
         forDeadLetters && redriveAction(values, {fields: [selectorField(selector), rateField()]}),
         !source.retained && bulk('Move', 'message move', targetField()),
         bulk('Copy', 'message copy', targetField()),
@@ -83,7 +86,7 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
     list('message browse', {
       values: {...values, selector, last, since: source.retained ? null : instant, limit: 20},
       live: false,
-      empty: selector || since || hasGroup ? 'No message matches.' : empty,
+      empty: selector || since || shard || hasGroup ? 'No message matches.' : empty,
       columns: columns(source, forDeadLetters),
     }),
   ];

@@ -5,38 +5,44 @@ import {charts} from '../chart.js';
 import {action} from '../dialog.js';
 import {count, number, sentence, size, time} from '../format.js';
 import {badge, code, column, field, figure, filters, heading, link, loaded, note, section, table, tabs, tiles} from '../widgets.js';
+import {shardTable, useShards} from './shards.js';
 
 const WORST_FIRST = ['critical', 'warning', 'ok'];
 
-export function Overview() {
-  return [heading('Overview'), loaded(useAnswer('overview'), overview => {
+const ShardSummary = () => section('Shards', loaded(useShards(), ({items}) => shardTable(items)));
+
+export function Overview({values: {shard}}) {
+  return [heading(shard ? `Shard ${shard}` : 'Overview'), loaded(useAnswer('overview', {shard}), overview => {
     const checks = WORST_FIRST.flatMap(status => overview.checks.filter(check => check.status === status));
+    const isMerged = overview.shards && !shard;
     return [
       h('p', {class: `banner ${checks[0].status}`}, h('strong', null, `${overview.summary}.`),
         checks.filter(check => check.remedy && check.name !== 'ready').map(check => ` ${check.detail}.`)),
       overview.phase === 'recovering' && h('progress', {max: 100, value: overview.recoveredPercent, 'aria-label': 'Recovery'}),
-      overview.cluster && section(`Brokers of the cluster ${overview.cluster.name}`, brokers(overview.cluster)),
-      overview.backlog && h(Figures, overview),
+      isMerged
+        ? h(ShardSummary)
+        : overview.cluster && section(shard ? 'Replicas' : `Brokers of the cluster ${overview.cluster.name}`, brokers(overview.cluster)),
+      overview.backlog && h(Figures, {...overview, shard}),
       section('Health checks', table([
         column('Check', check => sentence(check.name.replace('-', ' '))),
         column('Status', check => badge(check.status, check.status)),
         {...column('Detail', 'detail'), kind: 'wide'},
         checks[0].remedy && {...column('Remedy', 'remedy'), kind: 'wide'},
       ], checks)),
-      note(overview.cluster && overview.backlog && 'Statistics and health checks come from the leader. ',
+      note(overview.cluster && overview.backlog && `Statistics and health checks come from the ${isMerged ? 'leaders of all shards' : 'leader'}. `,
         `LarchMQ ${overview.version}, running since ${time(overview.started)}`),
     ];
   })];
 }
 
-function Figures({backlog, store, connections}) {
-  const history = useAnswer('history');
+function Figures({backlog, store, connections, shard, shards}) {
+  const history = useAnswer('history', {shard});
   const latest = history.answer?.items.at(-1);
   return [
     tiles(
       ['In per second', latest ? number(latest.inPerSecond) : '–', latest && `${number(latest.outPerSecond)} out`],
       ['Backlog', link('destinations', {sort: 'unsettled'}, number(backlog.unsettled)), count(backlog.deadLetters, 'dead letter')],
-      ['Queues', link('destinations', {kind: 'queue'}, number(backlog.queues)), count(backlog.topics, 'topic')],
+      [shards ? 'Queue partitions' : 'Queues', link('destinations', {kind: 'queue'}, number(backlog.queues)), count(backlog.topics, shards ? 'topic partition' : 'topic')],
       ['Connections', link('connections', {}, number(connections)), count(backlog.consumers, 'consumer')],
       ['Disk free', size(store.diskFreeBytes), `log: ${size(store.logBytes)}`],
       ['Message memory', size(store.memoryBytes), `of ${size(store.memoryLimitBytes)}`]),

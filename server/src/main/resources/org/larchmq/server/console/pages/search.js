@@ -52,7 +52,7 @@ function card(found) {
   address && h('a', {class: 'button', href: href('message', address)}, 'Open'),
   state === 'undecided' && may('transactions list') && h('a', {class: 'button', href: href('transactions')}, 'Transactions'),
   state === 'dead' && redriveAction({queue, place, id}),
-  message.retained && !isTopic(queue) && replayAction({queue}, id));
+  message.retained && !isTopic(queue) && replayAction({queue}, found));
 }
 
 function MatchingDestinations({search}) {

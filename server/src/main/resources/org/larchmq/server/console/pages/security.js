@@ -106,13 +106,16 @@ export function Security({values: {user, permission, destination, loopback}}) {
   ];
 }
 
-export function Audit({values: {search}}) {
+export function Audit({values: {search, shard}}) {
+  const shards = useAnswer('overview', {}, false).answer?.shards;
   const [leader, choice] = useBrokerChoice('Each broker has its own audit log. Changes and message access are recorded by the leader at the time.');
   return [heading('Audit log'), h('section', null,
-    choice,
-    filters('Filter', ['search', 'Event contains', {placeholder: 'a user, an action or a destination'}]),
+    !shard && choice,
+    filters('Filter',
+      ['search', 'Event contains', {placeholder: 'a user, an action or a destination'}],
+      shards && ['shard', 'Shard', {options: [['', 'This shard'], ...shards.map(name => [name, `${name} (leader)`])]}]),
     list('audit', {
-      values: {search, leader},
+      values: {search, leader, shard},
       live: false,
       empty: 'No event matches.',
       columns: [

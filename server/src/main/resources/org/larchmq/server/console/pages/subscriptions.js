@@ -2,7 +2,7 @@
 import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
-import {age, nameOf, number} from '../format.js';
+import {age, nameOf, number, shardsOf} from '../format.js';
 import {actions, badge, code, column, destinationLink, figure, foreign, heading, link, list, note} from '../widgets.js';
 import {messages, sourceOf} from './messages.js';
 import {replayAction} from './replay.js';
@@ -35,12 +35,13 @@ export const Subscriptions = () => [heading('Subscriptions'), h('section', null,
 export function Subscription({values}) {
   const {topic = '', name, client} = values;
   const source = sourceOf({queue: topic, subscription: name, client});
+  const shown = useAnswer('destination show', {destination: topic}, false).answer;
   const retention = useAnswer('destination retention', {destination: topic}).answer?.items[0];
   return [
     heading([foreign(name), badge('durable subscription')],
-      retention && replayAction(source),
+      retention && replayAction(source, retention),
       action('Purge', 'destination purge', {values: source, destroys: true})),
     note('Backlog on ', destinationLink(topic), client && [' for the client id ', code(client)]),
-    h('section', null, messages(source, values, {empty: 'The subscription has no pending messages.'})),
+    h('section', null, messages(source, values, {shards: shown && shardsOf(shown), empty: 'The subscription has no pending messages.'})),
   ];
 }
