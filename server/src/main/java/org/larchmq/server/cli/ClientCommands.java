@@ -18,6 +18,7 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
@@ -77,6 +78,15 @@ final class ClientCommands {
                         address.isTopic()
                                 ? context.createTopic(address.toString())
                                 : context.createQueue(address.toString()));
+            } catch (JMSSecurityRuntimeException e) {
+                // each broker has its own secret, and other shards are connected only on first use
+                if (directory == null || !ErrorCode.AUTHENTICATION.text().equals(e.getErrorCode())) throw e;
+                throw new CommandException(
+                        ExitCodes.FAILED,
+                        "the secret in " + directory + " was not accepted: it is valid only for its own broker, and "
+                                + address + " needs another. Remedy: give the leader's directory, or --url and --user;"
+                                + " 'larchmq message send' works on any broker",
+                        e);
             }
         }
 
@@ -89,7 +99,8 @@ final class ClientCommands {
             }
             RunningBroker local = directory == null ? null : BrokerTarget.in(directory);
             ConnectionFactory factory = connectionFactory(local == null ? urlOrDefault() : local.address());
-            if (local != null) return connectAsOwner(factory, local);
+            if (local != null)
+                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
         }
@@ -104,20 +115,6 @@ final class ClientCommands {
                     "'" + spec.name() + "' is a JMS client, and the current context '" + context
                             + "' has only an address for administration. Remedy: give the broker's messaging address"
                             + " with --url, or its directory with --data");
-        }
-
-        /** A follower sends its clients on to the leader, which has a secret of its own. */
-        private JMSContext connectAsOwner(ConnectionFactory factory, RunningBroker local) {
-            try {
-                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
-            } catch (JMSSecurityRuntimeException e) {
-                throw new CommandException(
-                        ExitCodes.FAILED,
-                        "the secret in " + directory
-                                + " was not accepted; in a cluster only the leader's own is. Remedy: give"
-                                + " the leader's directory, or --url and --user; 'larchmq message send' works on any broker",
-                        e);
-            }
         }
 
         abstract int run(JMSContext context, Destination destination) throws IOException, JMSException;

@@ -113,6 +113,7 @@ final class Tables {
     /** Units go from the name to the value. */
     private static String label(String name) {
         return printable(name.replace("lagSeconds", "lagTime")
+                .replaceFirst("^(in|out)PerSecond$", "$1/s")
                 .replaceFirst("(Bytes|Seconds)$", "")
                 .replaceAll("([a-z])([A-Z])", "$1 $2")
                 .toLowerCase(Locale.ROOT));

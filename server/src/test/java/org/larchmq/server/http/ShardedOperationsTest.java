@@ -140,6 +140,12 @@ class ShardedOperationsTest {
     }
 
     @Test
+    void sendAndReceiveExplainThatADirectoryGivesNoAccessToAnotherShard() {
+        for (String line : List.of("send elsewhere hello", "receive elsewhere"))
+            assertThat(exits(ExitCodes.FAILED, line)).contains("valid only for its own broker", "--url");
+    }
+
+    @Test
     void listsHaveEachDestinationOnceWithItsTotalsAtAnyPageSize() {
         fill("keyed.listed");
         store(number -> line("named.listed" + number % 8, number));
