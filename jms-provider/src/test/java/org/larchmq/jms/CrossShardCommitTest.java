@@ -200,6 +200,7 @@ class CrossShardCommitTest {
         else assertThat(failure).isInstanceOf(TransactionRolledBackException.class);
     }
 
+    @Tag("integration")
     @ParameterizedTest
     @MethodSource("momentsAndShards")
     void commitReportsTheOutcomeWhenAConnectionIsLost(Step step, boolean isAfter, String victim) throws Exception {

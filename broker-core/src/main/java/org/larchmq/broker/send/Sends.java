@@ -13,7 +13,7 @@ public final class Sends {
     final MessageWriter writer;
     final DelayedDelivery delayed;
     final Timings timings;
-    /** Where this run of the broker began in the log. */
+    /** See {@link #memoryKnownSince}. */
     final long runBegan;
 
     private Runnable keepsLog = () -> {};

@@ -295,4 +295,29 @@ class CrossShardTransactionsTest {
                 .contains("no other shard 'x'");
         assertResolved(0, 0);
     }
+
+    @Test
+    void aCoordinatorIsNotRemovedBeforeItsDecisionsAreConfirmed() {
+        Node c = new Node("c");
+        CrossShardId ofC = new CrossShardId(id.uuid(), "c");
+        c.step(new Begin(ofC));
+        b.step(new Prepare(ofC, b.oneSend()));
+        network.cut("b", "c");
+        c.step(new Decide(ofC, null, SENDS_OF_B, c.client.work(1, List.of(), List.of())));
+        assertThatThrownBy(this::removeC).hasMessageContaining("not confirmed");
+        network.heal();
+        network.advance(1_000);
+        removeC();
+        assertThat(b.depth()).isOne();
+    }
+
+    private void removeC() {
+        var removal = main.broker
+                .shard
+                .administrator()
+                .submit(admin -> admin.placement().removeShard("c", false, false));
+        network.advance(10_000);
+        assertThat(removal).isDone();
+        removal.join();
+    }
 }
