@@ -94,6 +94,10 @@ final class MetadataPublisher {
         calls.execute(() -> List.copyOf(listeners).forEach(Runnable::run));
     }
 
+    boolean isPolling(String shard) {
+        return parked.containsKey(shard);
+    }
+
     void forget(String shard) {
         committed.remove(shard);
     }

@@ -1,6 +1,7 @@
 package org.larchmq.broker.sharding;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -18,10 +19,6 @@ public sealed interface MetadataRequest {
         @Override
         public byte[] encode() {
             return withSettings(new ByteWriter(256).putByte(1), settings);
-        }
-
-        public static boolean isNameTaken(CallResult.Answered reply) {
-            return reply.payload().length > 0 && reply.payload()[0] != 0;
         }
     }
 
@@ -51,12 +48,30 @@ public sealed interface MetadataRequest {
         }
     }
 
+    /** Type 4: asks a shard whether a store was removed or replaced. The reply is one byte, 1 if so. */
+    record IsRetired(long storeId) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new ByteWriter(16).putByte(4).putLong(storeId).toByteArray();
+        }
+    }
+
+    /** The reply to a request that has a yes or no answer. */
+    static CallResult reply(boolean yes) {
+        return new CallResult.Answered(new byte[] {(byte) (yes ? 1 : 0)});
+    }
+
+    static boolean isYes(CallResult reply) {
+        return reply instanceof CallResult.Answered answer && Arrays.equals(answer.payload(), new byte[] {1});
+    }
+
     static MetadataRequest decode(byte[] request) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(request));
         return switch (in.getByte()) {
             case 1 -> new Check(readSettings(in));
             case 2 -> new Poll(ShardInfo.decode(in), in.getLong(), in.getLong(), in.getLong(), readSettings(in));
             case 3 -> new Fetch();
+            case 4 -> new IsRetired(in.getLong());
             default -> throw ProtocolException.malformed("unknown metadata request");
         };
     }

@@ -147,6 +147,11 @@ public final class ShardRegistry {
         return done;
     }
 
+    /** Begins to check on main that it has not been replaced. */
+    void watchForReplacement(ShardCalls calls) {
+        new ReplacedMainDetector(core, network, directory, calls, metadata, publisher::isPolling).start();
+    }
+
     /** Serves {@link ShardService#METADATA}. */
     void handle(String from, byte[] bytes, Consumer<CallResult> reply) {
         MetadataRequest request = MetadataRequest.decode(bytes);
@@ -155,7 +160,9 @@ public final class ShardRegistry {
         } else if (request instanceof MetadataRequest.Check check) {
             boolean isTaken = directory.shard(from).isPresent();
             if (!isTaken) checkAdmission(from, check.settings());
-            reply.accept(new CallResult.Answered(new byte[] {(byte) (isTaken ? 1 : 0)}));
+            reply.accept(MetadataRequest.reply(isTaken));
+        } else if (request instanceof MetadataRequest.IsRetired asked) {
+            reply.accept(MetadataRequest.reply(ShardRecords.isRetired(records, asked.storeId())));
         } else {
             reply.accept(MetadataCopy.full(records).toResult());
         }

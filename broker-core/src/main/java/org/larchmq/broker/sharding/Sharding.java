@@ -29,6 +29,7 @@ public record Sharding(ShardDirectory directory, ShardCalls calls, ClusterMetada
                 calls.execute(directory::notifyListeners);
             }
         });
-        if (!directory.isMain()) calls.whenDurable(new MetadataPoller(core, network, directory, calls, metadata)::poll);
+        if (directory.isMain()) registry.watchForReplacement(calls);
+        else calls.whenDurable(new MetadataPoller(core, network, directory, calls, metadata)::poll);
     }
 }

@@ -217,6 +217,26 @@ class ShardingTest {
     }
 
     @Test
+    void aReplacedMainThatReturnsRetires() {
+        start("main", "b");
+        long formerId = on("main").directory().storeId();
+        crash("main");
+        SimulatedDisk former = disks.remove("main");
+        network.changeStoreId("main");
+        start("main");
+        await(on("main").registry().replace("main", false));
+        assertThat(on("main").directory().isRetired()).isFalse();
+
+        crash("main");
+        disks.put("main", former);
+        network.useStoreId("main", formerId);
+        start("main");
+
+        assertThat(on("main").directory().isRetired()).isTrue();
+        assertThat(on("b").directory().isRegistered("main", formerId)).isFalse();
+    }
+
+    @Test
     void anEmptyMainOverwritesNothingAndCanTakeOver() {
         start("main", "b");
         write("x", 1);

@@ -65,6 +65,11 @@ public final class SimulatedShardNetwork {
         storeIds.remove(shard);
     }
 
+    /** Gives the shard an earlier store id at its next start. */
+    public void useStoreId(String shard, long storeId) {
+        storeIds.put(shard, storeId);
+    }
+
     public void cut(String one, String other) {
         if (one.equals(other)) return;
         cuts.add(List.of(one, other));

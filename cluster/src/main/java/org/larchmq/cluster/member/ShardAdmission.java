@@ -43,8 +43,7 @@ final class ShardAdmission {
         names.refreshSoon();
         byte[] request = new MetadataRequest.Check(network.sharedSettings()).encode();
         network.call(ShardInfo.MAIN, ShardNetwork.ANY_STORE, ShardService.METADATA, request, result -> {
-            if (result instanceof CallResult.Answered answer)
-                isNameTaken.accept(MetadataRequest.Check.isNameTaken(answer));
+            if (result instanceof CallResult.Answered answer) isNameTaken.accept(MetadataRequest.isYes(answer));
             else if (result instanceof CallResult.Refused refused) network.rejected(refused.reason());
             else names.seedRefusal().ifPresentOrElse(network::rejected, () -> retry(isNameTaken));
         });
