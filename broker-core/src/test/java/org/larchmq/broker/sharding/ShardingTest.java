@@ -17,10 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
@@ -126,10 +128,22 @@ class ShardingTest {
     void copiedSettingsPauseAndResumeDelivery() {
         start("main", "b");
         await(set("main", "paused", "true"));
+        await(brokers.get("main")
+                .shard
+                .administrator()
+                .submit(admin -> admin.placement().set("orders", List.of("b"), null, false, false)));
+        network.advance(3_000);
         SimulatedClient client = brokers.get("b").connect();
+        client.session.followRoutes();
         List<Object> delivered = new ArrayList<>();
         client.onDelivery = delivered::add;
-        client.send(client.queue("orders"), SimulatedClient.message(7, 0, new byte[1], true, 4, 0), code -> {});
+        CompletableFuture<Reply> opened = new CompletableFuture<>();
+        long route = brokers.get("b").shard.door().routes().route("orders").version();
+        client.session.openRouted(client.request(opened::complete), DestinationKind.QUEUE, "orders", route);
+        CompletableFuture<ErrorCode> sent = new CompletableFuture<>();
+        client.send(
+                (int) await(opened).value(), SimulatedClient.message(7, 0, new byte[1], true, 4, 0), sent::complete);
+        assertThat(await(sent)).isEqualTo(ErrorCode.OK);
         client.consume(1, DestinationKind.QUEUE, "orders", "", 1, reply -> {});
         network.advance(500);
         assertThat(delivered).isEmpty();
