@@ -1,0 +1,3 @@
+destinations.rules:
+  "queue://>":
+    retention.time: 7d

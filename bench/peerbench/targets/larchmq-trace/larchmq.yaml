@@ -1,0 +1,4 @@
+destinations.rules:
+  "queue://>":
+    retention.time: 7d
+    trace: "on"
