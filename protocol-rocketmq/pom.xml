@@ -21,6 +21,7 @@
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-amqp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><optional>true</optional></dependency>

@@ -2,12 +2,12 @@ package org.larchmq.protocol.rocketmq.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
@@ -25,57 +25,83 @@ import org.larchmq.protocol.rocketmq.message.StoredForm;
 import org.larchmq.protocol.session.EdgeSession;
 import org.larchmq.protocol.session.EdgeTransaction;
 
-/** Sends a session's messages in order. Before the first one to a topic, it enables that topic's retention for later groups. */
+/** Sends a session's messages to each topic in order. Before the first one, it enables the topic's retention for later groups. */
 @NullMarked
 public final class Publisher {
     private static final int MAX_REMEMBERED_TOPICS = 1024;
+    private static final long MAX_PAUSE_MILLIS = 500;
 
     private final EdgeConnection connection;
     private final EdgeSession session;
     private final Map<String, Address> prepared = new HashMap<>(2);
-    /** Requests that were already decoded when reading was paused. */
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
+    private final Map<String, Preparation> preparing = new HashMap<>(2);
 
-    private boolean isPreparing;
+    /** The requests that wait for one topic. Reading pauses for them, but briefly: the topic's shard may be down. */
+    private final class Preparation {
+        final List<Consumer<Answer>> waiting = new ArrayList<>(1);
+        private final Future<?> pauseLimit = connection.schedule(this::resumeReads, MAX_PAUSE_MILLIS);
+        private long reservedBytes;
+        private boolean isPaused = true;
+
+        Preparation() {
+            connection.pauseReads();
+        }
+
+        private void resumeReads() {
+            if (isPaused) connection.resumeReads();
+            isPaused = false;
+        }
+
+        void end() {
+            pauseLimit.cancel(false);
+            resumeReads();
+            connection.memory().release(reservedBytes);
+        }
+    }
 
     public Publisher(EdgeConnection connection, EdgeSession session) {
         this.connection = connection;
         this.session = session;
     }
 
-    /** Creates the topic if it is missing, and continues with its address. */
-    public void prepare(String topic, Reply reply, Consumer<Address> next) {
-        if (isPreparing) {
-            waiting.add(() -> reply.attempt(() -> prepare(topic, reply, next)));
-            return;
-        }
+    /**
+     * Creates the topic if it is missing, and continues with its address.
+     *
+     * @param held what the request keeps in memory while it waits
+     */
+    public void prepare(String topic, List<RocketMessage> held, Reply reply, Consumer<Address> next) {
         Address known = prepared.get(topic);
         if (known != null) {
             next.accept(known);
             return;
         }
         Address address = Topics.address(topic);
-        isPreparing = true;
-        connection.pauseReads();
+        long sizeBytes = held.stream().mapToLong(RocketMessage::heapBytes).sum();
+        connection.memory().reserve(sizeBytes);
+        Preparation preparation = preparing.computeIfAbsent(topic, absent -> startPreparing(topic, address));
+        preparation.reservedBytes += sizeBytes;
+        preparation.waiting.add(reply.unlessRefused(() -> next.accept(address)));
+    }
+
+    private Preparation startPreparing(String topic, Address address) {
+        Preparation preparation = new Preparation();
         Consumer<Answer> done = answer -> {
-            stopPreparing();
-            reply.unlessRefused(() -> {
-                        if (prepared.size() == MAX_REMEMBERED_TOPICS) prepared.clear();
-                        prepared.put(topic, address);
-                        next.accept(address);
-                    })
-                    .accept(answer);
-            while (!isPreparing && !waiting.isEmpty()) waiting.remove().run();
+            preparing.remove(topic);
+            preparation.end();
+            if (prepared.size() == MAX_REMEMBERED_TOPICS) prepared.clear();
+            if (!(answer instanceof Answer.Refused)) prepared.put(topic, address);
+            preparation.waiting.forEach(request -> request.accept(answer));
         };
         if (address.kind().isTopic())
             session.request((broker, id) -> broker.prepareTopic(id, topic, TopicUse.PUBLISH), done);
         else session.open(address, done);
+        return preparation;
     }
 
-    /** Resumes reading. Call it when the session ends before its connection, since no answer comes then. */
+    /** Call it when the session ends before its connection, since no answer comes then. */
     public void stopPreparing() {
-        if (isPreparing) connection.resumeReads();
-        isPreparing = false;
+        preparing.values().forEach(Preparation::end);
+        preparing.clear();
     }
 
     /** Stores all messages or none, and reports their ids when they are durable. */
@@ -91,7 +117,7 @@ public final class Publisher {
                 stored.accept(ids);
             }
         };
-        prepare(topic, reply, address -> {
+        prepare(topic, messages, reply, address -> {
             EdgeTransaction batch = messages.size() > 1 ? session.begin() : null;
             for (int i = 0; i < messages.size(); i++) {
                 ids.add(session.send(

@@ -43,12 +43,14 @@ public final class Subscriber implements EdgeConsumer.Listener {
         void requeued();
     }
 
+    private record Request(Terms terms, Consumer<Answer> done) {}
+
     private final EdgeSession session;
     private final String topic;
     private final String subscription;
     private final String deadLetterQueue;
     private final Listener listener;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<Request> waiting = new ArrayDeque<>(0);
     private @Nullable EdgeConsumer consumer;
     private @Nullable Terms terms;
     private boolean isOpening;
@@ -75,7 +77,7 @@ public final class Subscriber implements EdgeConsumer.Listener {
     /** Ensures a consumer on these terms. Answers within the call if there already is one. */
     public void subscribe(Terms wanted, Consumer<Answer> done) {
         if (isClosed) done.accept(new Answer.Refused(ErrorCode.CONSUMER_UNKNOWN, "the consumer has left its group"));
-        else if (isOpening) waiting.add(() -> subscribe(wanted, done));
+        else if (isOpening) waiting.add(new Request(wanted, done));
         else if (wanted.equals(terms)) done.accept(Answer.DONE);
         else open(wanted, done);
     }
@@ -106,13 +108,26 @@ public final class Subscriber implements EdgeConsumer.Listener {
                 answer -> {
                     isOpening = false;
                     if (answer instanceof Answer.Refused) {
+                        refuseAll(wanted, answer);
                         done.accept(answer);
                     } else {
                         adopt(opening[0], wanted);
                         subscribe(wanted, done);
                     }
-                    while (!isOpening && !waiting.isEmpty()) waiting.remove().run();
+                    while (!isOpening && !waiting.isEmpty()) {
+                        Request next = waiting.remove();
+                        subscribe(next.terms, next.done);
+                    }
                 });
+    }
+
+    /** A refusal may take long, as when a shard is down, so equal requests share it instead of asking in series. */
+    private void refuseAll(Terms refused, Answer answer) {
+        for (int left = waiting.size(); left > 0; left--) {
+            Request next = waiting.remove();
+            if (next.terms.equals(refused)) next.done.accept(answer);
+            else waiting.add(next);
+        }
     }
 
     private void adopt(EdgeConsumer opened, Terms wanted) {

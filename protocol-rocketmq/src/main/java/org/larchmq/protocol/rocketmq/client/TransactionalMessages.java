@@ -2,6 +2,7 @@ package org.larchmq.protocol.rocketmq.client;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -87,7 +88,7 @@ public final class TransactionalMessages {
         listen(group, true);
         MessageId id = session.nextMessageId();
         MessageRef encoded = StoredForm.toBuilder(message).encode(id.producerId(), id.sequence(), message.body());
-        publisher.prepare(topic, reply, address -> {
+        publisher.prepare(topic, List.of(message), reply, address -> {
             connection.memory().reserve(encoded.size());
             session.open(address, answer -> {
                 connection.memory().release(encoded.size());

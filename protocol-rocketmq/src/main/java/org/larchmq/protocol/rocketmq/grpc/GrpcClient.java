@@ -95,7 +95,7 @@ final class GrpcClient {
             // A refusal is reported by the first receive; here the SDKs would ignore it and time out.
             if (!receivers.containsKey(key)) subscribe(key, filter, subscribed.expect());
         });
-        subscribed.start();
+        subscribed.start(connection);
     }
 
     void receive(ProtoMessage encoded, GrpcCall call) {

@@ -42,4 +42,12 @@ public record RocketMessage(
     public boolean isTransactional() {
         return Boolean.parseBoolean(properties.get(SystemProperties.TRANSACTIONAL));
     }
+
+    /** An estimate of the memory that it takes. */
+    public long heapBytes() {
+        long size = 512L + body.remaining();
+        for (var property : properties.entrySet())
+            size += 128L + property.getKey().length() + property.getValue().length();
+        return size;
+    }
 }

@@ -130,7 +130,7 @@ final class ConsumerRequests {
             if (!previous.consumerGroups().containsKey(name))
                 out.request(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", name), List.of());
         });
-        subscribed.start();
+        subscribed.start(connection);
     }
 
     /** Pull consumers do not list the topics whose queues they have assigned themselves. */

@@ -59,7 +59,7 @@ final class ProducerRequests {
 
     /** The number of queues and the attributes are ignored: every topic has the same queues, and takes all message types. */
     void createTopic(Json fields, Response response) {
-        publisher.prepare(fields.text("topic"), response, address -> response.succeed());
+        publisher.prepare(fields.text("topic"), List.of(), response, address -> response.succeed());
     }
 
     void send(SendRequest request, Response response) {
