@@ -43,7 +43,8 @@ record ShardChangeRunner(Exchange exchange) {
         if (waits && mayTakeLong(operation) && !list(result, "changing").isEmpty()) {
             progress("The change continues if you press Ctrl-C; 'larchmq placement show' has its progress");
             StringJoiner summary = new StringJoiner("; ");
-            for (Object pattern : list(result, "changing")) summary.add(follow(pattern));
+            for (Object pattern : list(result, "changing"))
+                summary.add(follow(pattern, exchange.output().isForPeople() ? list(result, "details") : List.of()));
             result = Json.of("summary", summary.toString(), "done", true, "details", List.of(), "changing", List.of());
             if (exchange.output().isForPeople()) print(result, out);
         }
@@ -52,8 +53,8 @@ record ShardChangeRunner(Exchange exchange) {
     }
 
     /** Returns where the pattern's destinations are in the end. */
-    private String follow(Object pattern) throws IOException {
-        List<?> shown = List.of();
+    private String follow(Object pattern, List<?> printed) throws IOException {
+        List<?> shown = printed;
         List<?> target = List.of();
         while (true) {
             List<?> causes;

@@ -18,6 +18,13 @@ final class ShardAnswers {
     /** Not an error by itself: a partition exists only from its first use. */
     private final List<AdminException> notFound = new ArrayList<>();
 
+    private final boolean namesRefusingShard;
+
+    /** @param namesRefusingShard false if the answering shard speaks for the whole cluster */
+    ShardAnswers(boolean namesRefusingShard) {
+        this.namesRefusingShard = namesRefusingShard;
+    }
+
     void add(String shard, Map<String, Object> result) {
         results.put(shard, result);
     }
@@ -31,7 +38,7 @@ final class ShardAnswers {
             case NOT_FOUND -> notFound.add(failure);
             case NOT_READY, NOT_LEADER, NO_ANSWER -> unreachable.put(shard, named);
             case BAD_REQUEST, FORBIDDEN -> refusals.add(failure);
-            default -> refusals.add(named);
+            default -> refusals.add(namesRefusingShard ? named : failure);
         }
     }
 

@@ -85,7 +85,7 @@ record ShardCall(Call call, Routes routes) {
                 remote.put(shard, inspection().callShard(shard, LeaderCalls.encodePart(part(overrides.apply(shard)))));
         }
         long deadline = System.nanoTime() + (call.operation().changes() ? CHANGE_TIMEOUT : READ_TIMEOUT).toNanos();
-        ShardAnswers answers = new ShardAnswers();
+        ShardAnswers answers = new ShardAnswers(call.operation().scope().takesShard());
         for (String shard : shards) {
             try {
                 CompletableFuture<byte[]> reply = remote.get(shard);

@@ -39,7 +39,8 @@ public final class ShardFields {
                 .toList();
         List<Class<?>> added = new ArrayList<>();
         if (!users.isEmpty() || type == FindOperations.EventView.class) added.add(Origin.class);
-        if (type == Outcome.class
+        if (Operations.all().stream()
+                        .anyMatch(each -> each.result() == type && each.scope().changesMetadata())
                 || users.stream()
                         .anyMatch(each ->
                                 !each.isList() && (each.scope() == Scope.ROWS || each.scope() == Scope.SUMMARY)))

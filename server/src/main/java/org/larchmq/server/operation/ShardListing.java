@@ -59,7 +59,8 @@ public final class ShardListing {
         Optional<Map<String, Object>> cluster = overview.map(each -> Json.object(each.get("cluster")));
         Optional<List<Map<String, Object>>> brokers = cluster.map(each -> Json.objects(each.get("brokers")));
         long inSync = brokers.map(each -> each.stream()
-                        .filter(broker -> ReplicaState.fromWire((String) broker.get("state")) == ReplicaState.IN_SYNC)
+                        .filter(broker ->
+                                ReplicaState.fromWire(String.valueOf(broker.get("state"))) == ReplicaState.IN_SYNC)
                         .count())
                 .orElse(1L);
         long rules = routes.rules().stream()
@@ -67,6 +68,8 @@ public final class ShardListing {
                         && rule.to().shards().contains(name))
                 .count();
         boolean takesMessages = rules > 0 || routes.ruleFor(">").to().shards().contains(name);
+        long wanted = cluster.map(each -> Totals.number(each, "wantedReplicas")).orElse(1L);
+        String problem = all.size() > 1 || status.awaitsReplacement() ? ShardHealth.problem(status) : "";
         return new ShardView(
                 name,
                 overview.isEmpty()
@@ -83,7 +86,9 @@ public final class ShardListing {
                 overview.map(each -> Json.object(each.get("store")))
                         .map(store -> Totals.number(store, "diskFreeBytes")),
                 overview.map(each -> ShardHealth.metadataLag(status, all)),
-                all.size() > 1 || status.awaitsReplacement() ? ShardHealth.problem(status) : "");
+                problem.isEmpty() && inSync < wanted
+                        ? "has " + inSync + " of " + wanted + " replicas in sync"
+                        : problem);
     }
 
     private static ShardState stateWithoutSlots(String shard, Routes routes) {

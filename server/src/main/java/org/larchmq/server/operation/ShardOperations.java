@@ -16,10 +16,13 @@ import org.larchmq.broker.placement.PlacementAdmin;
 import org.larchmq.broker.placement.PlacementResult;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.SlotTable;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 
 /** Operations on the shards of a cluster, and on the rules that place destinations on them. */
 @NullMarked
@@ -85,7 +88,9 @@ public final class ShardOperations {
                 onMain(
                         destroying("shard remove", "Remove a drained, empty shard from the cluster; its brokers stop.")
                                 .with(NAME, ABANDON),
-                        (call, placement) -> placement.removeShard(call.get(NAME), call.get(ABANDON), call.isDryRun())),
+                        (call, placement) -> placement
+                                .removeShard(call.get(NAME), call.get(ABANDON), call.isDryRun())
+                                .exceptionally(ShardOperations::refuseWithWholeList)),
                 changing("shard replace", "Accept a restored or recovered shard in place of the lost one.")
                         .scope(Scope.MAIN)
                         .by(ConsoleRole.ADMIN)
@@ -130,7 +135,9 @@ public final class ShardOperations {
                 onMain(
                         changing("placement prune", "Stop reading a rule's former owners, if they hold nothing of it.")
                                 .with(PATTERN, Parameter.DRY_RUN),
-                        (call, placement) -> placement.prune(call.get(PATTERN), call.isDryRun())));
+                        (call, placement) -> placement
+                                .prune(call.get(PATTERN), call.isDryRun())
+                                .exceptionally(ShardOperations::refuseWithWholeList)));
     }
 
     private static Operation onMain(
@@ -143,6 +150,15 @@ public final class ShardOperations {
                     .toList();
             return new ShardChange(result.summary(), result.isDone(), result.details(), changing);
         });
+    }
+
+    /** The usual translation would take all but the first of the listed obstacles for the remedy. */
+    private static PlacementResult refuseWithWholeList(Throwable failure) {
+        AdminException usual = AdminException.of(failure);
+        if (!(failure instanceof ProtocolException) || usual.error() != AdminError.CONFLICT) throw usual;
+        throw AdminError.CONFLICT.because(
+                String.valueOf(failure.getMessage()),
+                "see 'larchmq placement list'; messages on a former owner must be consumed, redriven or deleted first");
     }
 
     private static boolean concerns(Call call, PlacementRule rule) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.broker.session.ImportedMessage;
@@ -24,6 +25,9 @@ import org.larchmq.server.monitor.AdminException;
 final class ShardedSends {
     /** Completes destinations that exist already, which needs no permission of the caller. */
     private static final Caller BROKER = new Caller(Caller.OWNER, "", "placement", false);
+
+    /** After this time an import returns without a rejection, and the caller sends the rest again. */
+    private static final long IMPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private ShardedSends() {}
 
@@ -66,6 +70,7 @@ final class ShardedSends {
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         Map<String, Object> result = new HashMap<>();
+        long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;
             try {
@@ -77,7 +82,7 @@ final class ShardedSends {
             }
             long imported = start + Totals.number(result, "imported");
             result.put("imported", imported);
-            if (imported < end) break;
+            if (imported < end || System.nanoTime() - began > IMPORT_NANOS) break;
         }
         return result;
     }

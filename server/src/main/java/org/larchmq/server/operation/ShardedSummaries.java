@@ -73,7 +73,10 @@ final class ShardedSummaries {
                 "summary",
                 Monitor.withVerdict(
                         "The cluster is serving clients on " + answers.results().size() + " of "
-                                + Words.count(all.size(), "shard"),
+                                + Words.count(all.size(), "shard")
+                                + (answers.missing().isEmpty()
+                                        ? ""
+                                        : " (not " + String.join(", ", answers.missing()) + ")"),
                         checks));
         return overview;
     }

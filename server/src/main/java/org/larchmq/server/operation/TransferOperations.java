@@ -88,7 +88,9 @@ public final class TransferOperations {
                         .with(ID, PART)
                         .answers(DelayedPart.class, TransferOperations::delayedPart),
                 // by role only: the caller chooses message ids, and a batch may name any destination
-                Operation.changing("message import", "Store one batch of messages; for a file, use 'larchmq import'.")
+                Operation.changing(
+                                "message import",
+                                "Store a batch of messages, or as many of its first ones as the result says; for a file, use 'larchmq import'.")
                         .scope(Scope.IMPORT)
                         .with(LINES, UPLOAD, OFFSET, BYTES, Parameter.DRY_RUN)
                         .answers(ImportedMessage.Result.class, TransferOperations::store));

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.ImportedMessage;
@@ -154,16 +155,21 @@ public final class FileImport {
     }
 
     private void flush(Map<String, Object> upload) throws IOException {
-        if (batchLines.isEmpty()) return;
-        Map<String, Object> result = send(upload, "lines", batch.toString(UTF_8));
-        int accepted = (int) number(result, "imported");
-        imported += accepted;
-        if (accepted < batchLines.size()) {
-            long line = batchLines.get(accepted);
-            throw new IOException("line " + line + " was rejected: " + result.get("rejection") + ". " + resumeAt(line));
-        }
+        String lines = batch.toString(UTF_8);
         batch.reset();
-        batchLines.clear();
+        // a batch that spans shards may be taken in several steps
+        while (!batchLines.isEmpty()) {
+            Map<String, Object> result = send(upload, "lines", lines);
+            int accepted = (int) number(result, "imported");
+            imported += accepted;
+            if (accepted < batchLines.size() && (accepted == 0 || !"".equals(result.get("rejection")))) {
+                long line = batchLines.get(accepted);
+                throw new IOException(
+                        "line " + line + " was rejected: " + result.get("rejection") + ". " + resumeAt(line));
+            }
+            batchLines.subList(0, accepted).clear();
+            lines = lines.lines().skip(accepted).collect(Collectors.joining("\n"));
+        }
     }
 
     /** Never retries, since a batch without an answer may have been stored. */
