@@ -2220,6 +2220,43 @@ paths:
                   description: Only on this shard.
                   type: string
                   maxLength: 32
+  /api/v1/connection/admit:
+    post:
+      operationId: connection.admit
+      summary: Give the owner of a data directory a messaging login on all leaders for an hour; used by send and receive.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Admission'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role admin.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - id
+              - verifier
+              properties:
+                id:
+                  description: A unique name for the login.
+                  type: string
+                  maxLength: 64
+                verifier:
+                  description: The SCRAM verifier of its password.
+                  type: string
+                  maxLength: 256
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
   /api/v1/schedule/list:
     get:
       operationId: schedule.list
@@ -2899,7 +2936,7 @@ paths:
   /api/v1/message/import:
     post:
       operationId: message.import
-      summary: Store one batch of messages; for a file, use 'larchmq import'.
+      summary: Store a batch of messages, or as many of its first ones as the result says; for a file, use 'larchmq import'.
       responses:
         '200':
           description: Done.
@@ -4067,6 +4104,20 @@ components:
           type: string
         user:
           type: string
+    Admission:
+      type: object
+      additionalProperties: false
+      required:
+      - tlsAddress
+      properties:
+        tlsAddress:
+          type: string
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
     Audit:
       type: object
       additionalProperties: false
@@ -4979,6 +5030,10 @@ components:
           type: string
         secretKey:
           type: string
+        missingShards:
+          type: array
+          items:
+            type: string
     Outcome:
       type: object
       additionalProperties: false

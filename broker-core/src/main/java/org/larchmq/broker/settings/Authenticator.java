@@ -43,6 +43,11 @@ public interface Authenticator {
         return ScramVerifier.ofNobody();
     }
 
+    /** Returns the user that an authenticated login name stands for. */
+    default String userOfLogin(String name) {
+        return name;
+    }
+
     /** Returns what those who have logged in may do. */
     default Access access() {
         return Access.UNRESTRICTED;

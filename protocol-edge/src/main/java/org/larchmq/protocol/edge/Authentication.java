@@ -163,6 +163,8 @@ public final class Authentication {
     }
 
     private void accept(String how) {
+        String user = authenticator.userOfLogin(caller.user());
+        if (!user.equals(caller.user())) caller = origin.caller(user, logins.isNetworkTrusted());
         authenticator.access().audit().record(AuditEvent.ok(caller, AuditEvent.LOGIN, "", how));
         accepted.accept(caller);
     }

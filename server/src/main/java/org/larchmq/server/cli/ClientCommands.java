@@ -1,8 +1,15 @@
 package org.larchmq.server.cli;
 
 import jakarta.jms.*;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
+import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.Message;
+import jakarta.jms.TextMessage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,12 +24,10 @@ import java.util.concurrent.Callable;
 import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
-import org.larchmq.broker.access.Caller;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
-import org.larchmq.server.process.RunningBroker;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -79,13 +84,13 @@ final class ClientCommands {
                                 ? context.createTopic(address.toString())
                                 : context.createQueue(address.toString()));
             } catch (JMSSecurityRuntimeException e) {
-                // each broker has its own secret, and other shards are connected only on first use
+                // other shards are connected only on first use
                 if (directory == null || !ErrorCode.AUTHENTICATION.text().equals(e.getErrorCode())) throw e;
                 throw new CommandException(
                         ExitCodes.FAILED,
-                        "the secret in " + directory + " was not accepted: it is valid only for its own broker, and "
-                                + address + " needs another. Remedy: give the leader's directory, or --url and --user;"
-                                + " 'larchmq message send' works on any broker",
+                        "a broker of " + address + " did not accept the owner of " + directory
+                                + ": its leader has changed, the login has expired, or admin.port is off."
+                                + " Remedy: try again, or give --url and --user",
                         e);
             }
         }
@@ -97,10 +102,8 @@ final class ClientCommands {
                         "--data names a broker and logs in as its owner, so --url and --user would be ignored. Remedy:"
                                 + " give either --data or those");
             }
-            RunningBroker local = directory == null ? null : BrokerTarget.in(directory);
-            ConnectionFactory factory = connectionFactory(local == null ? urlOrDefault() : local.address());
-            if (local != null)
-                return factory.createContext(Caller.OWNER, local.secret(), JMSContext.CLIENT_ACKNOWLEDGE);
+            if (directory != null) return OwnerConnection.open(directory, JMSContext.CLIENT_ACKNOWLEDGE);
+            ConnectionFactory factory = connectionFactory(urlOrDefault());
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
         }

@@ -4,16 +4,22 @@ import static org.larchmq.server.operation.Operation.*;
 
 import java.util.List;
 import java.util.Optional;
+import org.larchmq.broker.Inspection;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.query.Listings;
 import org.larchmq.broker.session.Views.ConnectionView;
 import org.larchmq.broker.session.Views.ConsumerView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SubscriptionView;
 import org.larchmq.routing.Routes;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.monitor.Node;
 import org.larchmq.server.monitor.Words;
+import org.larchmq.server.security.Security;
 
 /** Operations on connections, consumers and subscriptions. */
 public final class ClientOperations {
@@ -34,6 +40,13 @@ public final class ClientOperations {
     private static final Parameter<String> CLIENT = Parameter.text(
                     "client", "The client id that it belongs to, if any.")
             .or("");
+
+    private static final Parameter<String> LOGIN = Parameter.text("id", "A unique name for the login.", 64);
+    private static final Parameter<String> VERIFIER =
+            Parameter.text("verifier", "The SCRAM verifier of its password.", 256);
+
+    /** @param tlsAddress where one of the leaders takes TLS clients; empty without TLS */
+    public record Admission(String tlsAddress) {}
 
     /** A connection with its first hundred consumers. */
     public record ConnectionDetails(ConnectionView connection, List<ConsumerView> consumers) {}
@@ -82,7 +95,14 @@ public final class ClientOperations {
                 destroying("connection close", "Close a connection; its unacknowledged messages are redelivered.")
                         .scope(Scope.BY_ID)
                         .with(ID)
-                        .does(ClientOperations::close));
+                        .does(ClientOperations::close),
+                Operation.changing(
+                                "connection admit",
+                                "Give the owner of a data directory a messaging login on all leaders for an hour; used by send and receive.")
+                        .scope(Scope.ANY_HOLDER)
+                        .by(ConsoleRole.ADMIN)
+                        .with(LOGIN, VERIFIER)
+                        .answers(Admission.class, ClientOperations::admit));
     }
 
     private static Address checkTopic(Address address) {
@@ -120,6 +140,25 @@ public final class ClientOperations {
             if (e.error() != AdminError.NOT_FOUND) throw e;
             return outcome; // its partitions are on other shards
         }
+    }
+
+    /** Not for other administrators: such a login would hide their name, and outlast their removal. */
+    private static Admission admit(Call call) {
+        ScramVerifier verifier = ScramVerifier.parse(call.get(VERIFIER));
+        Node node = call.services().node();
+        if (!call.caller().user().equals(Caller.OWNER)
+                || !(node.settings().authenticator() instanceof Security security)) {
+            throw AdminError.FORBIDDEN.because(
+                    "only the owner of a data directory may call 'connection admit'", "connect with --url and --user");
+        }
+        security.ownerLogins().admit(call.get(LOGIN), verifier);
+        Inspection broker = node.inspection().orElseThrow();
+        return new Admission(Node.await(broker.shards()).stream()
+                .filter(status -> status.shard().name().equals(broker.shardName()))
+                .flatMap(status -> status.leader().stream())
+                .map(leader -> leader.broker().tlsAddress())
+                .findFirst()
+                .orElse(""));
     }
 
     private static Outcome close(Call call) {

@@ -37,6 +37,7 @@ public final class Security implements Authenticator, Access, AutoCloseable {
     private final DecoyKey decoyKey; // null in a cluster, which has the secret in its log
     private final AuditFile audit;
     private final SendingSessions sendingSessions = new SendingSessions();
+    private final OwnerLogins ownerLogins = new OwnerLogins(System::nanoTime);
     private final PasswordChecks passwords = new PasswordChecks(this::verifierOf);
     private final ScheduledExecutorService watch =
             new ScheduledThreadPoolExecutor(1, PasswordChecks.daemons("larchmq-users-file"));
@@ -126,7 +127,17 @@ public final class Security implements Authenticator, Access, AutoCloseable {
         return ScramVerifier.parse(rules.findUser(user)
                 .map(User::verifier)
                 .filter(text -> !text.isEmpty())
+                .or(() -> ownerLogins.verifierOf(user).map(ScramVerifier::text))
                 .orElse(decoy));
+    }
+
+    public OwnerLogins ownerLogins() {
+        return ownerLogins;
+    }
+
+    @Override
+    public String userOfLogin(String name) {
+        return name.startsWith(OwnerLogins.PREFIX) ? LocalSecret.USER : name;
     }
 
     /** Never a real verifier: strangers could test guesses of its password against the salts that they are told. */

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Golden;
 import org.larchmq.server.Shop;
@@ -273,6 +274,7 @@ class ContractTest {
         shop.context.createConsumer(shop.context.createQueue("orders"));
         Object id = first("consumer/list", "destination", "orders").get("connection");
         assertThat(first("connection/list").get("version")).asString().containsIgnoringCase("larchmq");
+        ok("connection/admit", "id", "one", "verifier", ScramVerifier.ofNobody().text());
         ok("connection/show", "id", id);
         ok("connection/close", "id", id);
         org.awaitility.Awaitility.await()

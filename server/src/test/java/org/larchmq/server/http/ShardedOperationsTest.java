@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSSecurityRuntimeException;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -29,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.LarchMessages;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.AdministeredBroker.Ran;
 import org.larchmq.server.Shop;
@@ -329,6 +333,32 @@ class ShardedOperationsTest {
                     .extracting("name")
                     .containsExactly("a");
             run("keys retry keyed.steps a");
+        }
+    }
+
+    @Test
+    void onlyTheOwnerOfADataDirectoryGetsALoginOnOtherShards() throws IOException {
+        assertThat(follower.larchmq("send", "billing.typed", "hello"))
+                .extracting(Ran::err)
+                .isEqualTo("");
+        assertThat(c.larchmq("receive", "billing.typed", "--timeout", "60").out())
+                .contains("hello");
+
+        Map<String, String> login =
+                Map.of("id", "one", "verifier", ScramVerifier.of(main.password).text());
+        var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + b.port());
+        AdminClient admin = main.addUser("boss", "admin");
+        assertThatThrownBy(() -> admin.call("connection admit", login)).hasMessageContaining("only the owner");
+        assertThatThrownBy(() -> factory.createContext("$local:one", main.password))
+                .isInstanceOf(JMSSecurityRuntimeException.class);
+        main.client(main.owner).call("connection admit", login);
+        assertThatThrownBy(() -> factory.createContext("$local:one", "wrong"))
+                .isInstanceOf(JMSSecurityRuntimeException.class);
+        try (JMSContext context = factory.createContext("$local:one", main.password)) {
+            context.createConsumer(context.createQueue("billing.typed"));
+            assertThat(items("consumer/list", "destination", "billing.typed"))
+                    .extracting("user")
+                    .containsOnly("$local");
         }
     }
 

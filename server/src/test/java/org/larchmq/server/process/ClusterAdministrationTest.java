@@ -52,8 +52,8 @@ class ClusterAdministrationTest {
                             follower.call("audit", Map.of("leader", true)).toString())
                     .contains("destination.pause"));
             assertThat(brokers.run(
-                            "send", "orders", "x", "--data", brokers.get(2).data.toString()))
-                    .contains("larchmq message send");
+                            "send", "other", "x", "--data", brokers.get(2).data.toString()))
+                    .contains("exit code 0", "Sent 1 message");
 
             eventually(() -> assertThat(destinationMetrics(follower))
                     .contains("larchmq_destinations_shown 0.0")

@@ -52,6 +52,8 @@ class ClusterTlsTest {
                     .contains("is in sync");
             assertThat(brokers.run("cluster", "backup", "--data=" + first.data, backup.toString()))
                     .contains("exit code 0");
+            assertThat(TestBrokers.runHere("send", "other", "x", "--data=" + first.data))
+                    .contains("exit code 0");
             renewalFromAnotherCaIsRejected(tls, first, directory);
         }
         try (TestBrokers restored = new TestBrokers(directory)) {

@@ -55,7 +55,7 @@ class OperationMatrixTest {
             admin    |              | cluster status, cluster move, cluster drain, cluster remove, cluster upgrade
             viewer   |              | shard list, placement list, placement show
             admin    |              | shard drain, shard remove, shard replace, placement set, placement unset
-            admin    |              | placement cancel, placement release, placement prune
+            admin    |              | placement cancel, placement release, placement prune, connection admit
             """;
 
     private static final Map<String, String> VALUES = Map.of(

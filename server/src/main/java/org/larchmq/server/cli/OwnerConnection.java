@@ -1,0 +1,84 @@
+package org.larchmq.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.UUID;
+import javax.naming.NamingException;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Caller;
+import org.larchmq.cluster.member.Directory;
+import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.operation.ShardFields;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.process.RunningBroker;
+import org.larchmq.server.security.LocalSecret;
+import org.larchmq.server.security.OwnerLogins;
+import org.larchmq.store.io.NioDisk;
+import org.larchmq.tls.TlsFiles;
+
+/** Connects a messaging client as the owner of a data directory, also to destinations that other brokers serve. */
+@NullMarked
+final class OwnerConnection {
+    private OwnerConnection() {}
+
+    static JMSContext open(Path directory, int sessionMode) throws IOException, NamingException {
+        RunningBroker local = BrokerTarget.in(directory);
+        if (!needsOtherBrokers(directory, local))
+            return ClientCommands.connectionFactory(local.address())
+                    .createContext(Caller.OWNER, local.secret(), sessionMode);
+        String id = UUID.randomUUID().toString();
+        String password = LocalSecret.random().text();
+        Object tlsAddress = AdminClient.of(local)
+                .call(
+                        "connection admit",
+                        Map.of("id", id, "verifier", ScramVerifier.of(password).text()))
+                .get("tlsAddress");
+        // with TLS, the other brokers' plaintext ports are on their own loopback
+        TlsFiles tls = Directory.tlsOf(directory);
+        String url = tls == null || "".equals(tlsAddress) ? local.address() : "tls://" + tlsAddress + options(tls);
+        return ClientCommands.connectionFactory(url).createContext(OwnerLogins.PREFIX + id, password, sessionMode);
+    }
+
+    /** False also if the broker cannot be asked; its own secret is then tried. */
+    private static boolean needsOtherBrokers(Path directory, RunningBroker local) {
+        if (local.adminUrl().isEmpty() || !Directory.isMember(NioDisk.readOnly(directory))) return false;
+        try {
+            AdminClient admin = AdminClient.of(local);
+            boolean leads = "leader"
+                    .equals(Json.object(admin.call("cluster status", Map.of()).get("cluster"))
+                            .get("answers"));
+            return !leads || admin.call("status", Map.of()).containsKey(ShardFields.SHARD);
+        } catch (IOException | AdminException e) {
+            return false;
+        }
+    }
+
+    private static String options(TlsFiles tls) throws IOException {
+        StringJoiner query = new StringJoiner("&", "?", "");
+        Json.of(
+                        "trust",
+                        tls.trust(),
+                        "trustPassword",
+                        tls.trustPassword().read(),
+                        "certificate",
+                        tls.certificate(),
+                        "key",
+                        tls.key(),
+                        "keyPassword",
+                        tls.keyPassword().read())
+                .forEach((name, value) -> {
+                    if (value != null && !value.equals(""))
+                        query.add(name + "="
+                                + URLEncoder.encode(value.toString(), UTF_8).replace("+", "%20"));
+                });
+        return query.toString();
+    }
+}
