@@ -65,7 +65,7 @@ final class ShardScaling extends Rig {
             network.removeCap();
         }
         network.cap(capMegabits);
-        report("4 capped, unpartitioned (control)", measure(cluster, MAIN, "whole", 4, settling), capped);
+        report("4 capped, unpartitioned (control)", measure(cluster, MAIN, "whole", 1, settling), capped);
         growUnderLoad(cluster);
 
         cluster.partition("others", List.of("b", "c", "d"));

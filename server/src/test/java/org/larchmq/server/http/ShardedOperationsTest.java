@@ -144,9 +144,9 @@ class ShardedOperationsTest {
     }
 
     @Test
-    void sendAndReceiveExplainThatADirectoryGivesNoAccessToAnotherShard() {
-        for (String line : List.of("send elsewhere hello", "receive elsewhere"))
-            assertThat(exits(ExitCodes.FAILED, line)).contains("valid only for its own broker", "--url");
+    void sendAndReceiveReachMainFromTheDirectoryOfAnotherShard() {
+        run("send elsewhere hello");
+        assertThat(run("receive elsewhere --timeout 60")).contains("hello");
     }
 
     @Test

@@ -154,6 +154,8 @@ class GatewayTest {
         broker.call("user set", "user", "ann");
         broker.call("role add", "role", "shop");
         Map<String, Object> values = Map.of(
+                "accessKey",
+                broker.call("accesskey create", "user", "ann").get("accessKey"),
                 "destination",
                 "orders",
                 "queue",
@@ -186,7 +188,8 @@ class GatewayTest {
 
     private String everything() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (String what : List.of("destination", "subscription", "connection", "transactions", "job", "user", "role"))
+        for (String what : List.of(
+                "destination", "subscription", "connection", "transactions", "job", "user", "role", "accesskey"))
             all.append(broker.items(what + " list"));
         return all.toString().replaceAll("Seconds=\\d+", "");
     }
