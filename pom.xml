@@ -163,7 +163,12 @@
             <forkCount>${forkCount}</forkCount>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables><java.awt.headless>true</java.awt.headless><soak>${soak}</soak></systemPropertyVariables>
+            <systemPropertyVariables>
+              <java.awt.headless>true</java.awt.headless>
+              <soak>${soak}</soak>
+              <!-- Jazzer's agent would also instrument, and slow down, every later test in its JVM -->
+              <jazzer.hooks>${soak}</jazzer.hooks>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
