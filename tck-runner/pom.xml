@@ -93,7 +93,7 @@
                 <phase>integration-test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <includes><include>**/conformance/chapter*/*Test.java</include></includes>
+                  <includes><include>**/conformance/chapter*/*Test.java</include><include>**/ShardedConformanceTest.java</include></includes>
                   <reportNameSuffix>qpid</reportNameSuffix>
                   <systemPropertyVariables><conformance.client>qpid</conformance.client></systemPropertyVariables>
                 </configuration>

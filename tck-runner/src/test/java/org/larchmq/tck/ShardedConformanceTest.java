@@ -21,12 +21,15 @@ import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.settings.Authenticator;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.protocol.amqp.AmqpProtocol;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.routing.SlotTable;
 
 /** Runs the conformance suite with its destinations spread by name over three shards. Clients know only a broker of b. */
 class ShardedConformanceTest {
     private static final String SUITE = "org.larchmq.tck.conformance";
     private static final String URI_PROPERTY = "conformance.uri";
+    private static final String AMQP_PORT_PROPERTY = "conformance.amqpPort";
 
     @TempDir
     Path directory;
@@ -53,9 +56,11 @@ class ShardedConformanceTest {
                 directory,
                 settings -> settings.with(DestinationSettings.REDELIVERY_DELAYS, "0")
                         .with(users),
-                List::of)) {
+                () -> List.of(new ProtocolPort(new AmqpProtocol(), "amqp.port", 0, false)))) {
             new Placements(cluster.addShards("b", "c")).set(">", SlotTable.By.NAME, "main", "b", "c");
             System.setProperty(URI_PROPERTY, "tcp://127.0.0.1:" + cluster.port("b"));
+            System.setProperty(
+                    AMQP_PORT_PROPERTY, Integer.toString(cluster.leader("b").protocolPort("amqp.port")));
             LauncherFactory.create()
                     .execute(
                             LauncherDiscoveryRequestBuilder.request()
@@ -64,6 +69,7 @@ class ShardedConformanceTest {
                             results);
         } finally {
             System.clearProperty(URI_PROPERTY);
+            System.clearProperty(AMQP_PORT_PROPERTY);
         }
         var report = new StringWriter();
         results.getSummary().printFailuresTo(new PrintWriter(report), 12);

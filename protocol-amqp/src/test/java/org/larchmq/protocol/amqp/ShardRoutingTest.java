@@ -344,6 +344,17 @@ class ShardRoutingTest {
     }
 
     @Test
+    void sharedSubscriptionNameIsUniqueAcrossShards() {
+        JMSContext context = qpid("b", "");
+        JMSConsumer first = context.createSharedConsumer(context.createTopic("far.news"), "news");
+
+        assertThatThrownBy(() -> context.createSharedConsumer(context.createTopic("news"), "news"))
+                .hasMessageContaining("SUBSCRIPTION_IN_USE");
+        send(context, context.createTopic("far.news"), 0, 1);
+        assertReceived(first, 0, 1);
+    }
+
+    @Test
     void backlogLargerThanTheWindowsFlowsBothWays() {
         JMSContext context = qpid("b", "?jms.presettlePolicy.presettleProducers=true");
         Queue queue = context.createQueue("far.bulk");

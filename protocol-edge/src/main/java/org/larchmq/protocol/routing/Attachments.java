@@ -43,6 +43,7 @@ final class Attachments {
     private @Nullable Consumer<Answer> opened;
 
     private boolean isBusy;
+    private boolean isNameChecked;
     private boolean isClosed;
 
     Attachments(ShardLinks links, ConsumerRequest request, Listener listener, Consumer<Answer> opened) {
@@ -131,7 +132,9 @@ final class Attachments {
                 blocking = refused;
         }
         if (opened == null) return;
-        if (blocking == null) {
+        if (blocking == null && needsNameCheck()) {
+            checkName();
+        } else if (blocking == null) {
             missingAtOpen = missing();
             answer(Answer.DONE);
         } else if (ShardLinks.isOverdue(sinceNanos)) {
@@ -157,12 +160,35 @@ final class Attachments {
                 takeAll(),
                 (partition, then) -> partition.close(Long.MAX_VALUE, then),
                 closed -> links.onMain(
-                        (broker, id) -> broker.defineSubscription(id, request.source(), request.terms()), answer -> {
-                            isBusy = false;
-                            if (isClosed) return;
-                            if (answer instanceof Answer.Refused refused) fail(refused);
-                            else reconcile();
-                        }));
+                        (broker, id) -> broker.defineSubscription(id, request.source(), request.terms()),
+                        this::defined));
+    }
+
+    private boolean needsNameCheck() {
+        return !isNameChecked
+                && request.terms().shared()
+                && !request.terms().durable()
+                && links.routes().isSharded();
+    }
+
+    /** The name of a shared non-durable subscription must not be active with another topic on any shard. */
+    private void checkName() {
+        isBusy = true;
+        isNameChecked = true;
+        partitions()
+                .iterator()
+                .next()
+                .link
+                .request(
+                        (broker, id) -> broker.defineSubscription(id, request.source(), request.terms()),
+                        this::defined);
+    }
+
+    private void defined(Answer answer) {
+        isBusy = false;
+        if (isClosed) return;
+        if (answer instanceof Answer.Refused refused) fail(refused);
+        else reconcile();
     }
 
     private void fail(Answer.Refused why) {

@@ -30,9 +30,14 @@ final class QpidJms implements BeforeAllCallback, AfterAllCallback, TestExecutio
     private Path directory;
     private Broker broker;
 
+    /** The port of a running broker to use instead; see ShardedConformanceTest. */
+    private static Integer elsewhere() {
+        return Integer.getInteger("conformance.amqpPort");
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
-        if (!IS_SELECTED) return;
+        if (!IS_SELECTED || elsewhere() != null) return;
         directory = Files.createTempDirectory("conformance");
         Authenticator users = (user, password) -> CompletableFuture.completedFuture(
                 user.isEmpty() || (user.equals(AgainstBroker.USER) && password.equals(AgainstBroker.PASSWORD)));
@@ -49,7 +54,7 @@ final class QpidJms implements BeforeAllCallback, AfterAllCallback, TestExecutio
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
-        if (!IS_SELECTED) return;
+        if (!IS_SELECTED || elsewhere() != null) return;
         broker.close();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
@@ -71,6 +76,7 @@ final class QpidJms implements BeforeAllCallback, AfterAllCallback, TestExecutio
                 .replace("prefetch=", "jms.prefetchPolicy.all=")
                 .replace("trustedPackages=", "jms.deserializationPolicy.allowList=");
         return new JmsConnectionFactory(
-                "amqp://127.0.0.1:" + broker.protocolPort("amqp.port") + (options.isEmpty() ? "" : "?" + translated));
+                "amqp://127.0.0.1:" + (elsewhere() != null ? elsewhere() : broker.protocolPort("amqp.port"))
+                        + (options.isEmpty() ? "" : "?" + translated));
     }
 }
