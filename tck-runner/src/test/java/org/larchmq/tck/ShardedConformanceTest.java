@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,11 @@ class ShardedConformanceTest {
     @Tag("soak")
     @Timeout(900)
     void theWholeSuitePasses() {
-        run(List.of(DiscoverySelectors.selectPackage(SUITE)));
+        // other clients run only the specification's chapters
+        Stream<String> packages = System.getProperty("conformance.client") == null
+                ? Stream.of(SUITE)
+                : IntStream.rangeClosed(3, 10).mapToObj(chapter -> SUITE + ".chapter" + chapter);
+        run(packages.map(DiscoverySelectors::selectPackage).toList());
     }
 
     private void run(List<? extends DiscoverySelector> tests) {

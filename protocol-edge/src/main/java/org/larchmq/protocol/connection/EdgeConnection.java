@@ -205,7 +205,7 @@ public final class EdgeConnection implements SessionHost {
 
     @Override
     public @Nullable ProxySettings proxySettings() {
-        return relay == null ? null : new ProxySettings(relay, route()::encode);
+        return relay == null ? null : new ProxySettings(relay, endpoint.resendSlots(), route()::encode);
     }
 
     /** Cancels the handshake timeout. Throws LIMIT_REACHED if the connection exceeds network.maxConnections. */

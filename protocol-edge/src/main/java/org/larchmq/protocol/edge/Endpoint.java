@@ -28,6 +28,7 @@ import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NextTurn;
 import org.larchmq.protocol.net.OpenFiles;
 import org.larchmq.protocol.net.Turns;
+import org.larchmq.protocol.routing.ResendSlots;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class Endpoint implements AutoCloseable {
     private final Turns turns;
     private final DeliveryPace.Loop paces;
     private final Tallies tallies = new Tallies();
+    private final ResendSlots resendSlots = new ResendSlots();
     private final int maxConnections;
     private final boolean limitedByOpenFiles;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -297,6 +299,11 @@ public final class Endpoint implements AutoCloseable {
     /** Bytes that wait until clients read them, all connections together. */
     public long outputBytes() {
         return memory.outputBytes();
+    }
+
+    /** On the shard's loop. */
+    public ResendSlots resendSlots() {
+        return resendSlots;
     }
 
     public Tallies tallies() {

@@ -9,4 +9,4 @@ import org.jspecify.annotations.NullMarked;
  * @param preamble describes the client's connection
  */
 @NullMarked
-public record ProxySettings(ShardTransport transport, Supplier<byte[]> preamble) {}
+public record ProxySettings(ShardTransport transport, ResendSlots resends, Supplier<byte[]> preamble) {}

@@ -120,8 +120,9 @@ final class RoutedDestination {
 
     private void dispatch(Pending pending) {
         Operation operation = pending.operation;
-        String shard =
-                isSuspended ? null : slots.ownerOf(route, operation == null ? null : operation.message(), isUnordered);
+        String shard = isSuspended
+                ? null
+                : slots.ownerOf(name, route, operation == null ? null : operation.message(), isUnordered);
         if (shard == null) {
             park(pending);
             return;

@@ -50,7 +50,7 @@ public final class RoutingSession extends PartialSession {
     public RoutingSession(RouterHost host, BrokerDoor door, Login login, ProxySettings settings) {
         this.host = host;
         this.links = new ShardLinks(host, door, login, settings, new LinkEvents());
-        SlotChooser slots = new SlotChooser(links);
+        SlotChooser slots = new SlotChooser(links, settings.resends());
         this.topics = new GroupTopics(links, slots);
         this.transactions = new TransactionRouter(links);
         this.sends = new SendRouter(links, slots, topics, transactions);

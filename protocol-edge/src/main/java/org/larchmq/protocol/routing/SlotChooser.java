@@ -20,33 +20,38 @@ final class SlotChooser {
     private static final int NONE = -1;
 
     private final ShardLinks links;
+    private final ResendSlots resends;
     private final GroupId groupIds = new GroupId();
     private final DeduplicationId deduplicationIds = new DeduplicationId();
     private final ByteReader properties = new ByteReader();
     private int sessionSlot = NONE;
 
-    SlotChooser(ShardLinks links) {
+    SlotChooser(ShardLinks links, ResendSlots resends) {
+        this.resends = resends;
         this.links = links;
     }
 
     /**
-     * Returns the owner of the message's group; else that of its deduplication id, so that a resend meets the original; else that
+     * Returns the owner of the message's group or queue number; else that of its deduplication id, so that a resend meets the original; else that
      * of the session's slot. Returns null while the slot is sealed.
      *
      * @param message null for any owner
      */
     @Nullable
-    String ownerOf(Route route, @Nullable MessageRef message, boolean isUnordered) {
+    String ownerOf(String destination, Route route, @Nullable MessageRef message, boolean isUnordered) {
         if (!route.isPartitioned()) return route.owner(0);
         String local = links.local().shard();
         if (message == null) return route.slotOf(local, 0) >= 0 ? local : route.owner(reachableSlot(route));
 
         int groupHash = groupIds.hash(message.buffer(), message.at());
-        if (groupHash == 0 && !isUnordered && Values.findProperty(message.buffer(), message.at(), QUEUE_ID, properties))
-            groupHash = GroupId.hash(ImplicitGroup.nameOf(message.buffer(), message.at()));
+
         if (groupHash != 0 && !isUnordered) return route.owner(Slots.ofHash(groupHash));
 
         byte[] id = deduplicationIds.read(message);
+        if (!isUnordered && Values.findProperty(message.buffer(), message.at(), QUEUE_ID, properties)) {
+            int slot = Slots.of(ImplicitGroup.nameOf(message.buffer(), message.at()));
+            return route.owner(id == null ? slot : resends.firstSlot(destination, id, slot));
+        }
         if (id != null)
             return route.owner(
                     groupHash != 0 ? Slots.ofHash(groupHash) : Slots.of(new String(id, StandardCharsets.UTF_8)));
