@@ -135,7 +135,7 @@ public final class GrpcCheck extends Scenarios {
     }
 
     private void filters(String topic) throws Exception {
-        for (String price : List.of("2", "10", "11"))
+        for (String price : List.of("2", "10"))
             producer.send(message(topic, price)
                     .setTag("tag" + price)
                     .addProperty("price", price)
@@ -144,6 +144,8 @@ public final class GrpcCheck extends Scenarios {
                 simple(topic, new FilterExpression("price > 3 AND TAGS IS NOT NULL", FilterExpressionType.SQL92));
         MessageView held = next(consumer, LONG);
         expect("10", text(held));
+        producer.send(
+                message(topic, "11").setTag("tag11").addProperty("price", "11").build());
         consumer.subscribe(topic, new FilterExpression("tag11 || other"));
         expect("11", text(next(consumer, LONG)));
         consumer.ack(held);

@@ -194,6 +194,12 @@ public final class SessionConsumers {
 
     private Subscription subscription(ConsumerRequest request, Destination destination, Subscription named) {
         if (!destination.isTopic()) return destination.onlySubscription();
+        if (request.terms().groupStart() == ConsumerRequest.GroupStart.EXISTING) {
+            if (named != null && named.destination() == destination) return named;
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_UNKNOWN,
+                    "this shard has no consumer group '" + request.terms().name() + "'");
+        }
         boolean isDurable = request.terms().durable();
         if (isDurable) room.topology.requireDefined(client, destination, request);
         if (isDurable && named == null) destinations.guard().checkRoom(UserLimit.DESTINATIONS);

@@ -63,7 +63,9 @@ public record ConsumerRequest(
         /** At the oldest retained message. */
         EARLIEST,
         /** At the end if the topic has another durable subscription and no longer retains its first message; otherwise as {@link #EARLIEST}. */
-        AUTO
+        AUTO,
+        /** Only joins the existing group, and leaves its selector as it is. For a consumer that follows its topic to a shard. */
+        EXISTING
     }
 
     /**

@@ -104,7 +104,7 @@ final class Attachments {
         var own = new ConsumerRequest(
                 partition.id,
                 request.source(),
-                request.terms(),
+                terms(),
                 request.handling(),
                 new ConsumerRequest.Credit(0, 0),
                 false,
@@ -116,6 +116,14 @@ final class Attachments {
             else if (!isClosed) attached.put(shard, partition);
             done.accept(answer);
         });
+    }
+
+    /** A group's selector may have changed since this consumer was opened. */
+    private ConsumerRequest.Terms terms() {
+        boolean rejoins = opened == null && request.terms().groupStart() != ConsumerRequest.GroupStart.NONE;
+        return rejoins
+                ? ConsumerRequest.Terms.ofGroup(request.terms().name(), ConsumerRequest.GroupStart.EXISTING)
+                : request.terms();
     }
 
     private void evaluate(List<Answer> answers) {

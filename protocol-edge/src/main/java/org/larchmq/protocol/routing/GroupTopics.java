@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.routing.Route;
 
 /** Applies {@link BrokerSession#prepareTopic} to each partition that the session publishes to, including later ones. */
@@ -20,13 +21,18 @@ final class GroupTopics {
         this.slots = slots;
     }
 
+    /** Does not wait for a shard without a leader: the connection is not read meanwhile, and these clients retry by themselves. */
     void prepare(String name, BrokerSession.TopicUse use, Consumer<Answer> done) {
         links.retrying(
                 then -> {
                     Route route = links.routes().route(name);
                     String owner = slots.ownerOf(name, route, null, false);
                     links.to(owner != null ? owner : route.owners().get(0))
-                            .request((broker, id) -> broker.prepareTopic(id, name, use), then);
+                            .request((broker, id) -> broker.prepareTopic(id, name, use), answer -> {
+                                boolean isDown = Answers.has(answer, ErrorCode.SHARD_UNAVAILABLE)
+                                        && route.owners().stream().noneMatch(links::isReachable);
+                                (isDown ? done : then).accept(answer);
+                            });
                 },
                 answer -> {
                     if (use == BrokerSession.TopicUse.PUBLISH && !(answer instanceof Answer.Refused))

@@ -39,7 +39,11 @@ final class PendingMessageRouter {
         } else if (request instanceof HalfRequest.Prepare prepare) {
             prepare(prepare, done);
         } else {
-            String shard = halves.remove(((HalfRequest.Decide) request).half());
+            HalfRequest.Decide decide = (HalfRequest.Decide) request;
+            String shard = switch (decide.knowledge()) {
+                case COMMITTED, ROLLED_BACK -> halves.remove(decide.half());
+                case UNKNOWN, RUNNING -> halves.get(decide.half());
+            };
             askUntilKnown(
                     shard != null ? List.of(shard) : links.routes().shardNames(),
                     (broker, id) -> broker.half(id, request),

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.protocol.connection.ProtocolPort;
@@ -147,5 +149,20 @@ class PartitionedTopicTest {
             assertThat(other.call(RequestCode.END_TRANSACTION, commit).code()).isZero();
         }
         assertThat(published("half").stream().mapToLong(Long::longValue).sum()).isEqualTo(QUEUES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main,b", "b,main"})
+    void consumerFollowsItsTopicWithAChangedFilter(String from, String to) throws IOException {
+        String topic = "from-" + from;
+        new Placements(cluster).set(topic, SlotTable.By.NAME, from);
+        RawRemotingClient client = remoting("b", topic).subscribe("old");
+        client.tryPull(0);
+        client.subscribe("new").tryPull(0);
+
+        new Placements(cluster).set(topic, SlotTable.By.NAME, to);
+        for (String tag : List.of("old", "new")) client.send(tag, Map.of("TAGS", tag));
+
+        assertThat(client.pull(0).body()).isEqualTo("new");
     }
 }
