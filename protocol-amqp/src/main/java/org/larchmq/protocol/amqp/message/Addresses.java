@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.Names;
 import org.larchmq.protocol.message.Address;
+import org.larchmq.routing.TemporaryNames;
 
 /** Maps AMQP addresses to destinations. */
 @NullMarked
@@ -12,7 +13,7 @@ public final class Addresses {
     public static final String TOPIC_PREFIX = "topic://";
 
     private static final String QUEUE_PREFIX = "queue://";
-    private static final Pattern TEMPORARY = Pattern.compile("temporary-(queue|topic)-[0-9a-f]{32}-[0-9a-f-]{36}");
+    private static final Pattern TEMPORARY = Pattern.compile("temporary-(queue|topic)-[0-9a-f]{32}-.+");
 
     private Addresses() {}
 
@@ -20,7 +21,7 @@ public final class Addresses {
     public static Address parse(String address, boolean isTopic) {
         boolean hasPrefix = hasPrefix(address);
         String name = Names.checkName(hasPrefix ? address.substring(TOPIC_PREFIX.length()) : address);
-        if (name.startsWith("temporary-") && TEMPORARY.matcher(name).matches()) {
+        if (TemporaryNames.shardOf(name) != null && TEMPORARY.matcher(name).matches()) {
             return new Address(
                     name.startsWith("temporary-topic")
                             ? DestinationKind.TEMPORARY_TOPIC
