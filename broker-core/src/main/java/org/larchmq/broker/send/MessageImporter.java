@@ -22,6 +22,7 @@ import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.Destinations;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
@@ -134,8 +135,19 @@ public final class MessageImporter {
         } else if (sends.admission.isScheduleFull(target, content)) {
             throw new ProtocolException(ErrorCode.LIMIT_REACHED, sends.admission.scheduleFull());
         } else {
+            makeIdUnique(content);
             sends.writer.storeDelayed(client, target, content);
             sends.delayed.start();
+        }
+    }
+
+    /** A delayed message is read, moved and cancelled by its id alone, so a copy must not share that with its original. */
+    private void makeIdUnique(MessageRef content) {
+        while (shard.state().schedule().find(content.producerId(), content.sequence()) != null) {
+            content.buffer()
+                    .putLong(
+                            content.at() + MessageLayout.PRODUCER_ID,
+                            content.producerId() + shard.log().endOffset());
         }
     }
 

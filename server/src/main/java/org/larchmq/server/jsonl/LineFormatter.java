@@ -12,6 +12,7 @@ import org.larchmq.broker.session.Views;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
+import org.larchmq.message.OptionalHeaders;
 import org.larchmq.message.Values;
 
 /** Decodes a stored message into the fields of its line. Serialized objects stay bytes. */
@@ -19,6 +20,10 @@ import org.larchmq.message.Values;
 public final class LineFormatter {
     /** Indexed by the body type of {@link MessageLayout}. */
     static final List<String> BODY_TYPES = List.of("none", "text", "bytes", "map", "stream", "object");
+
+    /** The names in {@code protocolData} of the protocols of {@link OptionalHeaders}. */
+    static final Map<String, Integer> PROTOCOLS =
+            Map.of("amqp", OptionalHeaders.AMQP, "rocketmq", OptionalHeaders.ROCKETMQ);
 
     private LineFormatter() {}
 
@@ -67,6 +72,14 @@ public final class LineFormatter {
                     (kind.isTemporary() ? "temp-" : "") + Views.address(kind.isTopic(), in.getShortString()));
         }
         if ((present & MessageLayout.HAS_TYPE) != 0) fields.put("jmsType", in.getString());
+        if ((present & MessageLayout.HAS_OPAQUE) != 0) {
+            int protocol = in.getUnsignedByte();
+            byte[] data = in.getBytes(in.getSize());
+            PROTOCOLS.forEach((name, number) -> {
+                if (number == protocol) fields.put("protocolData", Map.of(name, data));
+            });
+        }
+        if ((present & MessageLayout.HAS_FOREIGN_ID) != 0) fields.put("foreignId", in.getString());
     }
 
     private static Object readBody(int type, byte[] body, boolean typed) {

@@ -41,6 +41,8 @@ public final class LineParser {
             "correlationId",
             "replyTo",
             "jmsType",
+            "protocolData",
+            "foreignId",
             "properties",
             "bodyType",
             "body",
@@ -148,10 +150,14 @@ public final class LineParser {
         Object correlationId = TypedValues.fromJson(fields.get("correlationId"), "'correlationId'");
         Optional<String> replyTo = fields.text("replyTo");
         Optional<String> jmsType = fields.text("jmsType");
+        Optional<Map<String, Object>> protocolData = fields.object("protocolData");
+        Optional<String> foreignId = fields.text("foreignId");
         out.putByte((correlationId != null ? MessageLayout.HAS_CORRELATION_ID : 0)
                 | (correlationId instanceof byte[] ? MessageLayout.CORRELATION_ID_IS_BYTES : 0)
                 | (replyTo.isPresent() ? MessageLayout.HAS_REPLY_TO : 0)
-                | (jmsType.isPresent() ? MessageLayout.HAS_TYPE : 0));
+                | (jmsType.isPresent() ? MessageLayout.HAS_TYPE : 0)
+                | (protocolData.isPresent() ? MessageLayout.HAS_OPAQUE : 0)
+                | (foreignId.isPresent() ? MessageLayout.HAS_FOREIGN_ID : 0));
         if (correlationId instanceof byte[] bytes) out.putInt(bytes.length).putBytes(bytes);
         else if (correlationId != null) out.putString(correlationId.toString());
         replyTo.ifPresent(text -> {
@@ -162,6 +168,16 @@ public final class LineParser {
             out.putByte((isTemporary ? temporary : address.kind()).number()).putShortString(address.name());
         });
         jmsType.ifPresent(out::putString);
+        protocolData.ifPresent(json -> writeProtocolData(json, out));
+        foreignId.ifPresent(out::putString);
+    }
+
+    private static void writeProtocolData(Map<String, Object> json, ByteWriter out) {
+        String name = json.size() == 1 ? json.keySet().iterator().next() : "";
+        Integer protocol = LineFormatter.PROTOCOLS.get(name);
+        if (protocol == null) throw LineFields.mustBe("protocolData", "an object with one field, amqp or rocketmq");
+        byte[] data = TypedValues.base64(json.get(name), "'protocolData'");
+        out.putByte(protocol).putInt(data.length).putBytes(data);
     }
 
     /** Names need not be Java identifiers, because clients of other protocols can send any. */

@@ -30,6 +30,7 @@ record MessageColumn(String name, TypeInfo type, Reader value) {
             state("time", INSTANT, "time"),
             new MessageColumn("subscription", TEXT, (source, message) -> source.get("subscription")),
             field("id", TEXT, "id"),
+            field("foreign_id", TEXT, "foreignId"),
             state("consumed", TypeInfo.TYPE_BOOLEAN, "consumed"),
             state("retained", TypeInfo.TYPE_BOOLEAN, "retained"),
             field("priority", TypeInfo.TYPE_INTEGER, "priority"),

@@ -129,6 +129,20 @@ class ExportImportTest {
     }
 
     @Test
+    void copiesOfALargeDelayedMessageAreExportedFromEachDestination() throws Exception {
+        String line = """
+                {"destination":"first","id":"ID:1f3a9c-42","foreignId":"ID:payment-1","deliveryTime":%d,"body":"%s"}
+                """.formatted(System.currentTimeMillis() + DAY, "x".repeat(300_000));
+        String file =
+                Files.writeString(directory.resolve("delayed.jsonl"), line).toString();
+        ok(broker.larchmq("import", file));
+        ok(broker.larchmq("import", file, "--to=second"));
+
+        assertThat(Files.readAllLines(export(broker)).stream().map(each -> each.contains("ID:payment-1")))
+                .containsExactly(true, true);
+    }
+
+    @Test
     void selectsByDestinationSelectorAndRetention() throws Exception {
         broker.call("destination set", "destination", "orders", "setting", "retention.time", "value", "1d");
         try (Shop shop = new Shop(broker.port())) {
