@@ -192,7 +192,7 @@ public final class ShardRegistry {
         if (isKnown && metadata.isOriginal()) return;
         String problem = "the running shard 'main' is not the store that shard '"
                 + poll.shard().name()
-                + "' belongs to. Remedy: if main was restored or created anew, run 'larchmq shard replace main'";
+                + "' belongs to. Remedy: if main was restored or recreated, run 'larchmq shard replace main'";
         if (orphan == null) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
         orphan = poll.shard();
         throw refusal(problem);

@@ -33,7 +33,7 @@ abstract class AmqpLink {
     /** Sets up the link and calls {@link #attached}, now or later. A {@link ProtocolException} refuses it. */
     abstract void attach();
 
-    /** Gives up what the link holds in the broker. @param isClosed whether the client closes it for good */
+    /** Releases what the link holds in the broker. @param isClosed whether the client closes it permanently */
     abstract void detach(boolean isClosed, Consumer<Answer> done);
 
     /** Drops a partly transferred message. */

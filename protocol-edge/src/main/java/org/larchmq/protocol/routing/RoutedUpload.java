@@ -43,7 +43,7 @@ final class RoutedUpload {
         }
     }
 
-    /** Starts the body anew for a link. Returns why that is impossible; null if it is not. */
+    /** Restarts the body for a link. Returns why that is impossible; null if it is not. */
     Answer.@Nullable Refused rewind(ShardLink link) {
         writtenParts = 0;
         writtenBytes = 0;

@@ -21,7 +21,7 @@ final class RecallChoice {
     private RecallChoice() {}
 
     /**
-     * Returns the messages to give back.
+     * Returns the messages to requeue.
      *
      * @param isInUse whether the application is working on the group with this hash
      */

@@ -112,7 +112,7 @@ final class ShardConnection {
         if (end != null) lost(first, end); // its events came before the link knew it
     }
 
-    /** Connects in the background, unless the link is usable or that is under way. */
+    /** Connects in the background, unless the link is usable or that is in progress. */
     void dial() {
         if (link.needsTransport()) reconnector.start(link, connection::giveUp);
     }
@@ -245,7 +245,7 @@ final class ShardConnection {
                 || deliveries.nonDurableTopics().stream().anyMatch(this::hasPartitionOf);
     }
 
-    /** Gives up a shard that is down, because the connection is closing. */
+    /** Stops reconnecting to a shard that is down, because the connection is closing. */
     void stopRestoring() {
         failWaitingCalls();
         reconnector.stop();
