@@ -348,7 +348,7 @@ class ShardRoutingTest {
         JMSContext context = qpid("b", "");
         JMSConsumer first = context.createSharedConsumer(context.createTopic("far.news"), "news");
 
-        assertThatThrownBy(() -> context.createSharedConsumer(context.createTopic("news"), "news"))
+        assertThatThrownBy(() -> qpid("b", "").createSharedConsumer(context.createTopic("news"), "news"))
                 .hasMessageContaining("SUBSCRIPTION_IN_USE");
         send(context, context.createTopic("far.news"), 0, 1);
         assertReceived(first, 0, 1);
