@@ -80,8 +80,12 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
 
     ByteWriter begin(Call call) {
         if (frames.sizeBytes() == 0 && channel != null && isOpen())
-            channel.eventLoop().execute(this::flush);
+            tasksOf(channel).execute(this::flush);
         return frames.begin(call);
+    }
+
+    private static LoopTasks tasksOf(Channel channel) {
+        return new LoopTasks(channel.eventLoop(), channel.pipeline()::fireExceptionCaught);
     }
 
     private void flush() {
@@ -221,8 +225,6 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
         state = State.CLOSED;
         if (dialing != null) dialing.cancel(false);
         Channel open = channel;
-        if (open != null)
-            new LoopTasks(open.eventLoop(), open.pipeline()::fireExceptionCaught)
-                    .executeLater(open::close, lingerMillis);
+        if (open != null) tasksOf(open).executeLater(open::close, lingerMillis);
     }
 }
