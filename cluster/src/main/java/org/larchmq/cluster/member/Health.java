@@ -83,7 +83,7 @@ final class Health {
         }
         long nowMillis = place.clock().currentTimeMillis();
         long safeOffset = life == null || life.isOver() ? -1 : life.replicas().safeOffset();
-        String settings = life == null || life.isOver() ? "" : life.replicas().settingsText();
+        String settings = life == null || life.isOver() ? "" : life.replicas().establishedSettingsText();
         return new Vitals(
                 nowMillis,
                 freeBytes,

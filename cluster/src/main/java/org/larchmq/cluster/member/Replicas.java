@@ -59,6 +59,11 @@ final class Replicas {
         return life.quorum().isRepairing() && !log.leads() ? "" : log.settings();
     }
 
+    /** Empty until a sole voter is elected: it may then replace the settings in the log with its own, as after a restore. */
+    String establishedSettingsText() {
+        return life.leader() == null && life.quorum().voters().size() <= 1 ? "" : settingsText();
+    }
+
     /** Writes other settings, unless the disk is full. The caller has checked that all voters have them. */
     void changeSettings(String text) {
         life.step(() -> log.changeSettings(text));

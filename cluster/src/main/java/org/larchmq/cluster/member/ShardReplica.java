@@ -217,7 +217,7 @@ final class ShardReplica implements Exchange, Life.Listener, LocalShard {
         if (life.replicas().isRemoved(self.replica())) removed(Joining.removed(cluster.name(), self.address()));
         if (ShardRecords.isRetired(metadata, self.clusterId()))
             place.loop().executeLater(this::retire, RETIREMENT_MILLIS);
-        reports.settings(self, life.replicas().settingsText());
+        reports.settings(self, life.replicas().establishedSettingsText());
         boolean isUnwilling = health.isUnwilling(life.quorum().voters());
         if (life.shard() == null || departure != null) return;
         life.shard()
