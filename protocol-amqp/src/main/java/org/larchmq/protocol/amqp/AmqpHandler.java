@@ -77,6 +77,7 @@ final class AmqpHandler implements ProtocolHandler {
             sasl = new SaslExchange(connection, out, who -> {
                 caller = who;
                 sasl = null;
+                connection.allowLateSession(); // Qpid JMS sends open on first use
                 stage = Stage.HEADER;
             });
             sasl.start();

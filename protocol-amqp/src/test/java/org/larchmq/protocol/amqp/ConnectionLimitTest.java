@@ -3,6 +3,7 @@ package org.larchmq.protocol.amqp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -31,6 +32,24 @@ class ConnectionLimitTest {
             }
             admitted.send(RawClient.sender(0, "orders"));
             assertThat(admitted.expect(Attach.class).hasTarget()).isTrue();
+        }
+    }
+
+    /** Qpid JMS authenticates at once, but sends open only when the connection is first used. */
+    @Test
+    void authenticatedConnectionOutlivesTheHandshakeTimeout(@TempDir Path directory) throws Exception {
+        var network = new BrokerSettings.Network("127.0.0.1", 0, 1, 10, 4_000, 30_000, 1 << 20, 0);
+        try (Broker broker = Broker.start(
+                        AmqpBroker.settings(directory).with(network), Optional.empty(), AmqpBroker.PORTS, port -> {});
+                var unused = new JmsConnectionFactory("amqp://127.0.0.1:" + broker.protocolPort("amqp.port"))
+                        .createConnection();
+                var silent = new Socket("127.0.0.1", broker.protocolPort("amqp.port"))) {
+            silent.setSoTimeout(30_000);
+            assertThat(silent.getInputStream().read())
+                    .as("the later connection has timed out")
+                    .isEqualTo(-1);
+            assertThat(unused.createSession().createTemporaryQueue().getQueueName())
+                    .isNotEmpty();
         }
     }
 }

@@ -208,6 +208,11 @@ public final class EdgeConnection implements SessionHost {
         return relay == null ? null : new ProxySettings(relay, endpoint.resendSlots(), route()::encode);
     }
 
+    /** Lets an authorized client open its session later. It can still be evicted, and is closed if it stays silent. */
+    public void allowLateSession() {
+        if (handshakeTimeout != null && !isOverLimit && hasPermissions()) handshakeTimeout.cancel(false);
+    }
+
     /** Cancels the handshake timeout. Throws LIMIT_REACHED if the connection exceeds network.maxConnections. */
     public void handshakeCompleted() {
         checkConnectionLimit();
