@@ -29,6 +29,8 @@ public final class SessionRoutes {
     /** In place of a handle or destination id: this shard does not take the message. */
     public static final int STALE = Integer.MAX_VALUE;
 
+    private static final int NO_DESTINATION = -1;
+
     private final Ownership ownership;
     private final SessionOutput output;
     private final Map<Integer, Handle> handles = new HashMap<>(0);
@@ -206,7 +208,7 @@ public final class SessionRoutes {
 
     /** Returns the id of the destination that takes a message, or {@link #STALE}. */
     public int resolve(int number, MessageRef message) {
-        if (handles.isEmpty()) return number;
+        if (handles.isEmpty()) return number == STALE && !follows ? NO_DESTINATION : number;
         Handle handle = find(number);
         if (handle == null) return targets.containsKey(number) ? STALE : number;
         Target target = handle.target;
