@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,6 +83,7 @@ class ShardCrashTest {
     }
 
     @Test
+    @Tag("soak") // a long search for a seed
     void aCancelThatIsAnsweredBeforeItsFlushIsCaughtByJ20() {
         assertCaught(Mutant.CANCEL_ANSWERED_BEFORE_FLUSH, "J20");
     }
@@ -120,6 +122,7 @@ class ShardCrashTest {
     }
 
     @ParameterizedTest
+    @Tag("soak") // a long search for a seed
     @EnumSource(names = {"SWALLOWED_FLUSH_ERROR", "PAGE_FAILURE_AFTER_APPEND", "GOES_ON_AFTER_FAILED_APPLICATION"})
     void aMutantIsCaughtWhenTheDiskFails(Mutant mutant) {
         long seed = 1;
