@@ -144,6 +144,14 @@ public final class Routes {
                 localQueues);
     }
 
+    /** Returns these routes with the further addresses that others list for the same stores. */
+    public Routes withAddressesOf(Routes other) {
+        List<ShardRoute> merged = shards.stream()
+                .map(own -> other.shard(own.name()).map(own::withAddressesOf).orElse(own))
+                .toList();
+        return merged.equals(shards) ? this : new Routes(version, merged, rules.values(), localQueues);
+    }
+
     /** Whether the two differ at most in their version. */
     public boolean hasSameContent(Routes other) {
         return shards.equals(other.shards) && rules.equals(other.rules) && localQueues.equals(other.localQueues);

@@ -120,7 +120,15 @@ final class ShardConnection {
     private Transport connect(LarchUri.Address broker) throws JMSException {
         String clientId = connection.clientId().value();
         Events events = new Events();
-        Transport made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
+        Transport made;
+        try {
+            made = dialer.dial(broker, clientId == null ? "" : clientId, events, reconnector::isDialing);
+        } catch (JMSException e) {
+            // the shard that was to report on a lost one may be down too
+            if (link.transport() == null && !name.isEmpty() && !(e instanceof Redirected))
+                connection.shards().keepInformed();
+            throw e;
+        }
         connection.shards().learnFrom(made);
         if (!name.isEmpty() && !name.equals(made.shard())) {
             made.close();

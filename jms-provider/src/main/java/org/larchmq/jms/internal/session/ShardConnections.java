@@ -155,13 +155,17 @@ final class ShardConnections {
         }
     }
 
-    /** Adopts routes unless newer ones are known: shards learn of a change at different times. */
+    /**
+     * Adopts routes unless newer ones are known: shards learn of a change at different times. Addresses count in any version,
+     * because a leader that moves while main is down gets no new one.
+     */
     void update(Routes pushed) {
         lock.lock();
         try {
-            if (pushed.version() < highestVersion || pushed.version() == routes.version()) return;
-            highestVersion = pushed.version();
-            publish(pushed);
+            boolean isKnown = pushed.version() < highestVersion || pushed.version() == routes.version();
+            Routes next = isKnown ? routes.withAddressesOf(pushed) : pushed;
+            highestVersion = Math.max(highestVersion, pushed.version());
+            if (!next.equals(routes)) publish(next);
         } finally {
             lock.unlock();
         }
@@ -215,11 +219,11 @@ final class ShardConnections {
         return link.failsOver() || link.reconnects() && isAnyConnected() && !shard.hasVolatileState();
     }
 
-    /** Dials a second shard if none is connected, to learn whether the lost one has moved or was removed. */
+    /** Dials one more shard if none is connected, to learn whether the lost one has moved or was removed. */
     void keepInformed() {
         lock.lock();
         try {
-            if (end != null || isAnyConnected()) return;
+            if (end != null || isClosing || isAnyConnected()) return;
             routes.shardNames().stream()
                     .filter(name -> !byName.containsKey(name))
                     .findFirst()
