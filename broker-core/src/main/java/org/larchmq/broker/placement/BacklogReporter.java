@@ -1,10 +1,12 @@
 package org.larchmq.broker.placement;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Feed;
@@ -12,6 +14,7 @@ import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.ShardQuery;
 import org.larchmq.broker.ownership.ShardReport;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.routing.PlacementRule;
@@ -21,6 +24,9 @@ import org.larchmq.routing.Routes;
 /** The old owner's side of a release: tracks a {@link SealedBacklog} per change, and tells other shards what is left. */
 @NullMarked
 final class BacklogReporter {
+    private static final String DECIDED =
+            "the open transactions and transactional messages for it are decided (see 'larchmq transactions list')";
+
     private final ShardState state;
     private final Ownership ownership;
     private final DestinationPolicy policy;
@@ -74,18 +80,27 @@ final class BacklogReporter {
         List<Subscription> pending = backlog.pending().stream()
                 .filter(subscription -> Partitions.keepsOrder(policy, subscription.destination()))
                 .toList();
+        List<Destination> topics = backlog.undecidedTopics().stream()
+                .filter(topic -> Partitions.keepsOrder(policy, topic))
+                .toList();
+        List<String> obstacles = new ArrayList<>(ShardReport.abridge(
+                pending,
+                subscription -> Partitions.describe(subscription) + " holds back its new owners until "
+                        + condition(backlog, subscription)));
+        if (obstacles.isEmpty())
+            obstacles.addAll(
+                    ShardReport.abridge(topics, topic -> topic + " holds back new subscriptions until " + DECIDED));
         return new ShardReport(
                 true,
-                ShardReport.abridge(
-                        pending,
-                        subscription -> Partitions.describe(subscription) + " holds back its new owners until "
-                                + condition(backlog, subscription)),
-                pending.stream().map(Partitions::key).toList());
+                obstacles,
+                Stream.concat(
+                                pending.stream().map(Partitions::key),
+                                topics.stream().map(Partitions::undecidedKey))
+                        .toList());
     }
 
     private String condition(SealedBacklog backlog, Subscription subscription) {
-        if (backlog.hasUndecided(subscription.destination()))
-            return "the open transactions and transactional messages for it are decided (see 'larchmq transactions list')";
+        if (backlog.hasUndecided(subscription.destination())) return DECIDED;
         long messages = backlog.unsettled(subscription);
         return (messages == 1 ? "1 older message is" : messages + " older messages are") + " consumed"
                 + cause(subscription);

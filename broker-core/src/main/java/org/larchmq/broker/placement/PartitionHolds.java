@@ -132,8 +132,15 @@ final class PartitionHolds {
             for (String giver : giversOf(subscription)) {
                 Set<String> pending = pendingByGiver.get(giver);
                 if (pending == null || pending.contains(Partitions.key(subscription))) return false;
+                if (mayGetUndecided(subscription.destination(), pending)) return false;
             }
             return true;
+        }
+
+        /** The old owner may not have listed a new subscription yet. A wildcard waits for all topics of the rule. */
+        boolean mayGetUndecided(Destination source, Set<String> pending) {
+            if (source.isPattern()) return pending.stream().anyMatch(Partitions::isUndecidedKey);
+            return source.isTopic() && pending.contains(Partitions.undecidedKey(source));
         }
 
         /** The log names only the fence, so a wildcard's release under one rule must not count for another one sealed with it. */
@@ -160,6 +167,10 @@ final class PartitionHolds {
         /** A drained partition stays drained, even if the old owner's next leader lists it again. */
         void update(String giver, Set<String> pending) {
             Set<String> known = pendingByGiver.putIfAbsent(giver, pending);
+            if (known != null && known.stream().anyMatch(Partitions::isUndecidedKey)) {
+                // only while messages are undecided can a new subscription get a backlog from before the seal
+                pending.stream().filter(key -> !Partitions.isUndecidedKey(key)).forEach(known::add);
+            }
             if (known != null && !known.retainAll(pending)) return;
             List<Integer> ids = subscriptions(rule.pattern())
                     .filter(subscription ->

@@ -16,6 +16,8 @@ import org.larchmq.routing.RulePatterns;
 /** A partition is this shard's part of a queue or durable subscription. */
 @NullMarked
 final class Partitions {
+    private static final String UNDECIDED = "\0";
+
     private Partitions() {}
 
     /** Names a partition alike on all shards. */
@@ -23,6 +25,15 @@ final class Partitions {
         return subscription.destination().isTopic()
                 ? SubscriptionName.of(subscription).key()
                 : subscription.destination().name();
+    }
+
+    /** Stands for all subscriptions of a topic with undecided messages, future ones included. Unlike any {@link #key}. */
+    static String undecidedKey(Destination topic) {
+        return UNDECIDED + topic.name();
+    }
+
+    static boolean isUndecidedKey(String key) {
+        return key.startsWith(UNDECIDED);
     }
 
     static String describe(Subscription subscription) {

@@ -32,28 +32,35 @@ final class SealedBacklog {
     private final Set<Subscription> pending = new LinkedHashSet<>();
     private final Map<Destination, List<LaneEnd>> ends = new HashMap<>();
 
+    private final ShardState state;
+    private final Predicate<Destination> isSealed;
+    /** Subscriptions that are created later still get the undecided messages of these topics. */
+    private final Set<Destination> undecidedTopics = new LinkedHashSet<>();
+
     private record LaneEnd(int priority, long logged, long inMemory) {}
 
     SealedBacklog(ShardState state, Predicate<Destination> isSealed) {
-        for (Destination destination : state.destinations()) {
-            if (!isSealed.test(destination)) continue;
-            undecided.put(destination, new ArrayDeque<>(0));
-            destination.subscriptions().stream().filter(Subscription::isDurable).forEach(pending::add);
-        }
+        this.state = state;
+        this.isSealed = isSealed;
+        state.destinations().stream().filter(isSealed).forEach(this::track);
         OpenTransactions transactions = state.openTransactions();
-        for (long id : transactions.ids())
-            transactions.forEach(id, waitWhile(state, () -> transactions.hasMessages(id)));
+        for (long id : transactions.ids()) transactions.forEach(id, waitWhile(() -> transactions.hasMessages(id)));
         HalfMessages halves = state.halves();
         for (HalfMessages.Half half : halves.some(0, Integer.MAX_VALUE)) {
             halves.forEach(
                     half.producerId(),
                     half.sequence(),
-                    waitWhile(state, () -> halves.find(half.producerId(), half.sequence()) != null));
+                    waitWhile(() -> halves.find(half.producerId(), half.sequence()) != null));
         }
         pending.removeIf(this::isDrained);
     }
 
-    private UndecidedVisitor waitWhile(ShardState state, BooleanSupplier isUndecided) {
+    private void track(Destination destination) {
+        undecided.putIfAbsent(destination, new ArrayDeque<>(0));
+        destination.subscriptions().stream().filter(Subscription::isDurable).forEach(pending::add);
+    }
+
+    private UndecidedVisitor waitWhile(BooleanSupplier isUndecided) {
         Consumer<Destination> add = destination -> {
             Deque<BooleanSupplier> waits = undecided.get(destination);
             if (waits != null && !isUndecided.equals(waits.peekLast())) waits.add(isUndecided);
@@ -62,14 +69,35 @@ final class SealedBacklog {
             Destination destination = state.destination(destinationId);
             if (isDelayed || destination == null) return;
             add.accept(destination);
+            if (destination.isTopic() && undecided.containsKey(destination)) undecidedTopics.add(destination);
             state.patterns().matching(destination).forEach(add);
         };
     }
 
     /** Returns the partitions that are not drained yet. */
     List<Subscription> pending() {
+        undecidedTopics.forEach(this::trackLateSubscriptions);
+        undecidedTopics.removeIf(topic -> !hasUndecided(topic));
         pending.removeIf(this::isDrained);
         return List.copyOf(pending);
+    }
+
+    private void trackLateSubscriptions(Destination topic) {
+        track(topic);
+        for (Destination pattern : state.patterns().matching(topic)) {
+            if (!isSealed.test(pattern)) continue;
+            track(pattern);
+            if (!hasUndecided(pattern)) waitsOf(pattern).addAll(waitsOf(topic));
+        }
+    }
+
+    /** The topics that had undecided messages at the last call of {@link #pending}. */
+    List<Destination> undecidedTopics() {
+        return List.copyOf(undecidedTopics);
+    }
+
+    private Deque<BooleanSupplier> waitsOf(Destination destination) {
+        return Objects.requireNonNull(undecided.get(destination));
     }
 
     private boolean isDrained(Subscription subscription) {
@@ -77,7 +105,7 @@ final class SealedBacklog {
     }
 
     boolean hasUndecided(Destination destination) {
-        Deque<BooleanSupplier> waits = Objects.requireNonNull(undecided.get(destination));
+        Deque<BooleanSupplier> waits = waitsOf(destination);
         while (!waits.isEmpty() && !waits.element().getAsBoolean()) waits.remove();
         return !waits.isEmpty();
     }
