@@ -67,12 +67,15 @@ final class ClusterFront implements Front {
     private static String obstacle(Sharding sharding) {
         String shard = "shard '" + sharding.directory().self() + "'";
         if (sharding.directory().isRetired()) return shard + " was removed from its cluster";
+        if (sharding.directory().awaitsReplacement())
+            return shard + " was restored or recreated, and waits for 'larchmq shard replace "
+                    + sharding.directory().self() + "'";
         boolean isNew = !sharding.directory().isMain() && sharding.metadata().version() == 0;
         return isNew ? shard + " is new and waits for shard 'main'" : "";
     }
 
-    /** Lets clients into a new shard once it knows users and placement, and disconnects those of a removed one. */
-    void metadataApplied() {
+    /** Lets clients into a new shard once it knows users and placement, and disconnects those of a removed or unrecognized one. */
+    void shardingChanged() {
         recheck.run();
     }
 

@@ -115,8 +115,9 @@ final class ClusterNode {
         if (shard != null) {
             shard.shard().sharding().metadata().onApplied(() -> {
                 rules.read();
-                front.metadataApplied();
+                front.shardingChanged();
             });
+            shard.shard().sharding().directory().onChange(front::shardingChanged);
         }
         events.serves(shard);
     }

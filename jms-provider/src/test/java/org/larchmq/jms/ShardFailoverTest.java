@@ -19,8 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.broker.Broker;
 import org.larchmq.broker.Placements;
 import org.larchmq.broker.ShardedCluster;
+import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.jms.destination.LarchQueue;
 import org.larchmq.jms.destination.LarchTopic;
 import org.larchmq.jms.extension.LarchExtensions;
@@ -168,6 +170,56 @@ class ShardFailoverTest {
                 assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo(onMain);
                 send(plain, events, onMain);
                 assertThat(audit.receiveBody(String.class, SOON)).isEqualTo(onMain);
+            }
+        }
+    }
+
+    @Test
+    void aShardIsFoundAtItsNewAddressWhileMainIsDown() {
+        cluster.addShards("b", "c");
+        placements.set("shop.>", SlotTable.By.KEY, "b");
+        String url = "failover:(tcp://127.0.0.1:%d)?maxReconnectDelay=200ms&timeout=20s";
+        try (JMSContext viaB = new LarchConnectionFactory(url.formatted(cluster.port("b"))).createContext();
+                JMSContext viaC = new LarchConnectionFactory(url.formatted(cluster.port("c"))).createContext()) {
+            JMSConsumer consumer = viaB.createConsumer(orders);
+            cluster.stop("main");
+            cluster.restart("b");
+
+            send(viaC, orders, "k");
+            assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("k");
+        }
+    }
+
+    @Test
+    void aNewMainTakesNoClientsUntilItReplacesTheLostOne(@TempDir Path data) throws Exception {
+        cluster.addShards("b");
+        placements.set("shop.>", SlotTable.By.KEY, "b");
+        cluster.stop("main");
+        try (Broker alone = cluster.startBroker(data, new ClusterSettings("test", true, List.of(), 0, 1, 8));
+                JMSContext context =
+                        new LarchConnectionFactory("failover:(tcp://127.0.0.1:" + alone.port() + ")").createContext()) {
+            send(context, orders, "k");
+        }
+        List<String> seeds = List.of(cluster.leader("b").clusterAddress());
+        try (Broker main = cluster.startBroker(data, new ClusterSettings("test", false, seeds, 0, 1, 8))) {
+            ShardedCluster.await(
+                    "main has met shard b",
+                    () -> ShardedCluster.get(main.inspection().shards()).get(0).awaitsReplacement());
+            var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + main.port());
+            assertThatThrownBy(() -> factory.createConnection().close())
+                    .hasMessageContaining("larchmq shard replace main");
+
+            ShardedCluster.get(main.inspection()
+                    .administrator()
+                    .orElseThrow()
+                    .submit(admin -> main.inspection()
+                            .sharding()
+                            .orElseThrow()
+                            .registry()
+                            .replace("main", false)));
+            try (JMSContext context = factory.createContext()) {
+                assertThat(context.createConsumer(orders).receiveBody(String.class, SOON))
+                        .isEqualTo("k");
             }
         }
     }

@@ -67,6 +67,11 @@ public final class FormerOwners {
         return both;
     }
 
+    /** Adds a shard for all names. */
+    public FormerOwners with(String shard) {
+        return union(ownersIn(SlotTable.wholeOn(shard)));
+    }
+
     public FormerOwners without(Collection<String> shards) {
         FormerOwners rest = new FormerOwners(nameSlots);
         shards.forEach(rest.nameSlots::remove);

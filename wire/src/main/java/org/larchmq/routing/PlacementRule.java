@@ -52,6 +52,11 @@ public record PlacementRule(
         return phase != Phase.STABLE && phase != Phase.UNSET;
     }
 
+    /** Whether a change is under way that can still be cancelled. */
+    public boolean awaitsSwitch() {
+        return phase == Phase.PREPARING || phase == Phase.SEALING;
+    }
+
     /** Starts a change. */
     public PlacementRule prepare(String newPattern, SlotTable target, Intent newIntent, long newVersion) {
         return new PlacementRule(newPattern, newVersion, fence, Phase.PREPARING, newIntent, to, target, former);

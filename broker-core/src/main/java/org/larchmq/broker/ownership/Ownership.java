@@ -115,6 +115,14 @@ public final class Ownership {
         return !isSharded() || routes.readers(kind, name).contains(self());
     }
 
+    /** Whether a destination exists here although its consumers do not read this shard. */
+    public boolean isPlacedElsewhere(Destination destination) {
+        boolean isLocal = destination.isTraceTopic()
+                || destination.isStandIn()
+                || destination.kind().isTemporary();
+        return !isLocal && !isReader(destination.kind(), destination.name());
+    }
+
     /** Throws STALE_ROUTE unless consumers of a destination read this shard. */
     public void requireReader(DestinationKind kind, String name) {
         if (!isReader(kind, name)) throw misrouted(name, routes.readers(kind, name));
@@ -124,7 +132,7 @@ public final class Ownership {
     public void requireStorable(DestinationKind kind, String name) {
         requireReader(kind, name);
         List<PlacementRule> cancelled = routes.rules().stream()
-                .filter(rule -> rule.isChanging() && rule.phase() != PlacementRule.Phase.RELEASING)
+                .filter(PlacementRule::awaitsSwitch)
                 .map(rule -> rule.cancel(rule.version()))
                 .toList();
         if (cancelled.isEmpty()) return;
@@ -190,14 +198,28 @@ public final class Ownership {
         routes = next;
         awaitingPublication = tasks;
         routeListeners.forEach(Runnable::run);
-        sharding.calls().whenDurable(() -> {
+        Runnable publish = () -> {
             if (next == routes) awaitingPublication = null;
             if (next.version() >= published.version()) {
                 published = next;
                 publisher.accept(next);
             }
             tasks.forEach(Runnable::run);
-        });
+        };
+        sharding.calls()
+                .whenDurable(() -> sharding.registry().whenCopied(needsCopy(next) ? next.version() : 0, publish));
+    }
+
+    /**
+     * Until the switch, a shard refuses senders that are ahead of it. So main publishes the next phase only when another shard
+     * has it too, and could pass it on if main failed.
+     */
+    private boolean needsCopy(Routes next) {
+        return isMain()
+                && next.isSharded()
+                && published.rules().stream()
+                        .anyMatch(rule -> rule.awaitsSwitch()
+                                && next.ruleFor(rule.pattern()).version() > rule.version());
     }
 
     private Routes readRoutes() {

@@ -134,7 +134,7 @@ public final class SessionRoutes {
 
     /** Throws unless the session may open a handle with this version. Returns whether the destination belongs on this shard. */
     public boolean checkOpen(DestinationKind kind, String name, long version) {
-        if (version > ownership.published().version()) {
+        if (version > ownership.published().version() && !keepsItsSlots(name)) {
             throw new ProtocolException(
                     ErrorCode.STALE_ROUTE,
                     "shard '" + ownership.self() + "' does not have version " + version
@@ -144,6 +144,12 @@ public final class SessionRoutes {
         if (!follows && !isWritable(ownership.routes().route(name)))
             throw new ProtocolException(ErrorCode.UNSUPPORTED, needsRouting(name));
         return ownership.isReader(kind, name);
+    }
+
+    /** Whether any newer version gives this shard the same slots: no change gets past PREPARING without the shards it affects. */
+    private boolean keepsItsSlots(String name) {
+        Route route = ownership.routes().route(name);
+        return ownership.isSharded() && !route.rule().awaitsSwitch() && isWritable(route);
     }
 
     private boolean isWritable(Route route) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,6 +121,12 @@ final class LeftoverScanner {
     }
 
     private List<String> contents(List<Destination> destinations) {
+        return new ArrayList<>(contentsByDestination(destinations).values());
+    }
+
+    /** Describes those of the destinations that hold messages. */
+    Map<Destination, String> contentsByDestination(List<Destination> destinations) {
+        if (destinations.isEmpty()) return Map.of();
         Map<Integer, Long> staged = new HashMap<>();
         for (long id : state.openTransactions().ids())
             state.openTransactions()
@@ -127,7 +134,7 @@ final class LeftoverScanner {
                             id,
                             (destinationId, physicalOffset, entryBytes, isDelayed) ->
                                     staged.merge(destinationId, 1L, Long::sum));
-        List<String> found = new ArrayList<>();
+        Map<Destination, String> found = new LinkedHashMap<>();
         for (Destination destination : destinations) {
             List<String> counts = new ArrayList<>();
             addCount(counts, destination.unsettledMessages() + uncommitted(destination), "pending");
@@ -142,7 +149,8 @@ final class LeftoverScanner {
                             ? 0
                             : destination.retention().messages(),
                     "retained");
-            if (!counts.isEmpty()) found.add(destination + " has messages (" + String.join(", ", counts) + ")");
+            if (!counts.isEmpty())
+                found.put(destination, destination + " has messages (" + String.join(", ", counts) + ")");
         }
         return found;
     }

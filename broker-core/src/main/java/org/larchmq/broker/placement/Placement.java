@@ -24,6 +24,7 @@ public final class Placement {
     private final PartitionHolds holds;
     private final ChangeCoordinator coordinator;
     private final RoutePublisher publisher;
+    private final StrandedDataRecovery stranded;
     private final PlacementAdmin admin;
 
     public Placement(Rooms rooms, Sharding sharding, ShardQueries queries, Sessions sessions, Dispatcher dispatcher) {
@@ -32,10 +33,13 @@ public final class Placement {
         DestinationPolicy policy = rooms.settings().policy();
         this.ownership = topology.ownership();
         this.subscriptions = rooms.subscriptions();
-        this.reconciler = new TopologyReconciler(core, topology, queries);
+        this.coordinator = new ChangeCoordinator(core.cycle(), topology, queries);
+        LeftoverScanner leftovers = new LeftoverScanner(core, ownership, dispatcher);
+        this.stranded = new StrandedDataRecovery(core, topology, leftovers, coordinator);
+        ownership.onRoutesChanged(stranded::check); // before the reconciler deletes anything
+        this.reconciler = new TopologyReconciler(core, topology, queries, stranded::isClear);
         this.backlogs = new BacklogReporter(core.state(), ownership, policy, dispatcher);
         this.holds = new PartitionHolds(core, ownership, policy, queries, dispatcher.pauses());
-        this.coordinator = new ChangeCoordinator(core.cycle(), topology, queries);
         this.publisher = new RoutePublisher(sessions, ownership, core.clock());
         this.admin = new PlacementAdmin(core.cycle(), sharding, topology, queries, coordinator, publisher, holds);
 
@@ -44,7 +48,7 @@ public final class Placement {
         queries.serve(ShardQuery.Kind.DESTINATIONS, preparation::listDestinations);
         queries.serve(ShardQuery.Kind.CONFIRMED, publisher::awaitConfirmations);
         queries.serve(ShardQuery.Kind.BACKLOG, backlogs::answer);
-        queries.serve(ShardQuery.Kind.LEFTOVERS, new LeftoverScanner(core, ownership, dispatcher)::answer);
+        queries.serve(ShardQuery.Kind.LEFTOVERS, leftovers::answer);
         ownership.onRoutesChanged(this::routesChanged);
         ownership.onDefinitionChanged(publisher::definitionChanged);
         ownership.onPublished(publisher::publish);
@@ -55,6 +59,7 @@ public final class Placement {
     /** Resumes the changes that an earlier leader has left unfinished. */
     public void begin() {
         if (!ownership.isSharded()) return;
+        stranded.check();
         reconciler.reconcileAll();
         routesChanged();
         subscriptions.begin();

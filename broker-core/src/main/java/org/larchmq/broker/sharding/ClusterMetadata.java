@@ -71,7 +71,7 @@ public final class ClusterMetadata {
 
     /** Whether this is main, and not a restored main whose metadata may be outdated. */
     boolean isOriginal() {
-        return directory.isMain() && directory.isRegistered(ShardInfo.MAIN, directory.storeId());
+        return directory.isMain() && !directory.awaitsReplacement();
     }
 
     /** Throws {@link ProtocolException} unless users, settings and other metadata may be changed on this shard. */
@@ -80,7 +80,7 @@ public final class ClusterMetadata {
         throw new ProtocolException(
                 ErrorCode.ILLEGAL_STATE,
                 directory.isMain()
-                        ? "shard 'main' was restored, so its users, settings and placement may be outdated; run 'larchmq shard replace main' first"
+                        ? "shard 'main' was restored or recreated, so its users, settings and placement may be outdated; run 'larchmq shard replace main' first"
                         : "users, settings and placement are changed on shard 'main', and this is shard '"
                                 + directory.self() + "'");
     }

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 final class MetadataPoller {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataPoller.class);
     private static final long RETRY_MILLIS = 200;
+    private static final int RETRIES_PER_CATCH_UP = 5;
 
     private final Foundation core;
     private final ShardNetwork network;
@@ -20,6 +21,7 @@ final class MetadataPoller {
     private final ShardCalls calls;
     private final ClusterMetadata metadata;
     private String lastProblem = "";
+    private int failedPolls;
 
     MetadataPoller(
             Foundation core,
@@ -34,8 +36,16 @@ final class MetadataPoller {
         this.metadata = metadata;
     }
 
-    /** Call it only while the local version is committed, because a poll says so. */
+    /** A poll reports the local version as committed, so it waits for that. */
     void poll() {
+        long version = metadata.version();
+        calls.whenDurable(() -> {
+            if (version == metadata.version()) pollMain();
+            else poll();
+        });
+    }
+
+    private void pollMain() {
         MetadataRecords records = core.state().metadata();
         if (directory.isRetired()) return;
         long main = directory.shard(ShardInfo.MAIN).map(ShardInfo::storeId).orElse(ShardNetwork.ANY_STORE);
@@ -43,24 +53,40 @@ final class MetadataPoller {
         long target = directory.leader(ShardInfo.MAIN).isPresent() ? main : ShardNetwork.ANY_STORE;
         var poll = new MetadataRequest.Poll(
                 directory.current(), main, records.version(), records.checksum(), network.sharedSettings());
-        calls.call(ShardInfo.MAIN, target, ShardService.METADATA, poll.encode(), this::replied);
+        calls.call(ShardInfo.MAIN, target, ShardService.METADATA, poll.encode(), result -> replied(poll, result));
     }
 
-    private void replied(CallResult result) {
-        if (result instanceof CallResult.Answered answer && install(answer.payload())) {
+    private void replied(MetadataRequest.Poll poll, CallResult result) {
+        if (result instanceof CallResult.Answered answer && install(poll.version(), answer.payload())) {
             lastProblem = "";
-            calls.whenDurable(this::poll);
+            failedPolls = 0;
+            poll();
         } else if (result instanceof CallResult.Refused refused && metadata.version() == 0) {
             network.rejected(refused.reason());
         } else {
             if (result instanceof CallResult.Refused refused) report(refused.reason());
+            if (failedPolls++ % RETRIES_PER_CATCH_UP == 0) askPeers(poll);
             core.cycle().runLater(RETRY_MILLIS, this::poll);
         }
     }
 
-    private boolean install(byte[] copy) {
+    /** Main may have failed after only some shards had copied its last version, which their clients now use. */
+    private void askPeers(MetadataRequest.Poll failed) {
+        if (directory.awaitsReplacement()) return;
+        byte[] request =
+                new MetadataRequest.CatchUp(failed.mainStoreId(), failed.version(), failed.checksum()).encode();
+        for (ShardInfo peer : directory.shards()) {
+            if (peer.name().equals(ShardInfo.MAIN) || peer.name().equals(directory.self())) continue;
+            calls.call(peer.name(), ShardService.METADATA, request, result -> {
+                if (result instanceof CallResult.Answered answer) install(failed.version(), answer.payload());
+            });
+        }
+    }
+
+    /** A copy may hold only the changes since the version in its request, so it is dropped if another has come first. */
+    private boolean install(long askedVersion, byte[] copy) {
         try {
-            if (copy.length > 0) metadata.install(MetadataCopy.decode(copy));
+            if (copy.length > 0 && askedVersion == metadata.version()) metadata.install(MetadataCopy.decode(copy));
             return true;
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e;

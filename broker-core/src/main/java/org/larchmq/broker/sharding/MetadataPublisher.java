@@ -1,5 +1,7 @@
 package org.larchmq.broker.sharding;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +20,8 @@ final class MetadataPublisher {
     /** A poll also carries addresses and settings, so it is repeated this often. */
     private static final long POLL_MILLIS = 2_000;
 
-    private static final CallResult UNCHANGED = new CallResult.Answered(new byte[0]);
+    private static final long COPY_TIMEOUT_MILLIS = 2_000;
+    static final CallResult UNCHANGED = new CallResult.Answered(new byte[0]);
 
     private final Foundation core;
     private final MetadataRecords records;
@@ -27,7 +30,13 @@ final class MetadataPublisher {
     private final Map<String, ParkedPoll> parked = new TreeMap<>();
     private final Map<String, Long> committed = new HashMap<>();
     private final Set<Runnable> listeners = new LinkedHashSet<>();
+    private final Deque<AwaitedCopy> awaitedCopies = new ArrayDeque<>(0);
+    /** The newest version that another shard has committed, or that is no longer waited for. */
+    private long copiedVersion;
+
     private boolean isScheduled;
+
+    private record AwaitedCopy(long version, Runnable task) {}
 
     private record ParkedPoll(MetadataRequest.Poll poll, Consumer<CallResult> reply) {}
 
@@ -91,7 +100,24 @@ final class MetadataPublisher {
     private void committed(String shard, long version) {
         if (version <= committedVersion(shard)) return;
         committed.put(shard, version);
+        if (!shard.equals(self)) copied(version);
         calls.execute(() -> List.copyOf(listeners).forEach(Runnable::run));
+    }
+
+    void whenCopied(long version, Runnable task) {
+        awaitedCopies.add(new AwaitedCopy(version, task));
+        if (version > copiedVersion) core.cycle().runLater(COPY_TIMEOUT_MILLIS, () -> copied(version));
+        runCopied();
+    }
+
+    private void copied(long version) {
+        copiedVersion = Math.max(copiedVersion, version);
+        calls.execute(this::runCopied);
+    }
+
+    private void runCopied() {
+        while (!awaitedCopies.isEmpty() && awaitedCopies.element().version <= copiedVersion)
+            awaitedCopies.remove().task.run();
     }
 
     boolean isPolling(String shard) {

@@ -56,6 +56,19 @@ public sealed interface MetadataRequest {
         }
     }
 
+    /** Type 5: asks a shard for a newer version from the same main, while that is unavailable. The reply is a copy, or empty. */
+    record CatchUp(long mainStoreId, long version, long checksum) implements MetadataRequest {
+        @Override
+        public byte[] encode() {
+            return new ByteWriter(32)
+                    .putByte(5)
+                    .putLong(mainStoreId)
+                    .putLong(version)
+                    .putLong(checksum)
+                    .toByteArray();
+        }
+    }
+
     /** The reply to a request that has a yes or no answer. */
     static CallResult reply(boolean yes) {
         return new CallResult.Answered(new byte[] {(byte) (yes ? 1 : 0)});
@@ -72,6 +85,7 @@ public sealed interface MetadataRequest {
             case 2 -> new Poll(ShardInfo.decode(in), in.getLong(), in.getLong(), in.getLong(), readSettings(in));
             case 3 -> new Fetch();
             case 4 -> new IsRetired(in.getLong());
+            case 5 -> new CatchUp(in.getLong(), in.getLong(), in.getLong());
             default -> throw ProtocolException.malformed("unknown metadata request");
         };
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.state.MetadataRecords;
 
 /** The shards of the cluster and their leaders. Confined to the shard's event loop. */
@@ -14,6 +15,8 @@ public final class ShardDirectory {
     private final ShardInfo self;
     private final List<Runnable> listeners = new ArrayList<>();
     private List<ShardInfo> shards;
+    /** The last shard that has expected another store as main. */
+    private @Nullable ShardInfo orphan;
 
     ShardDirectory(MetadataRecords records, ShardNetwork network) {
         this.records = records;
@@ -72,6 +75,24 @@ public final class ShardDirectory {
     /** Whether the local shard has been removed or replaced. */
     public boolean isRetired() {
         return ShardRecords.isRetired(records, self.storeId());
+    }
+
+    /**
+     * Whether the cluster knows this shard by another store, so that the local placement may be outdated. A main without shards
+     * of its own can tell only while it reaches a shard that says so.
+     */
+    public boolean awaitsReplacement() {
+        return isSharded() ? !isRegistered(self(), storeId()) : hasOrphan();
+    }
+
+    boolean hasOrphan() {
+        return orphan != null && network.leader(orphan.name(), orphan.storeId()).isPresent();
+    }
+
+    void setOrphan(@Nullable ShardInfo shard) {
+        boolean before = hasOrphan();
+        orphan = shard;
+        if (hasOrphan() != before) notifyListeners();
     }
 
     long storeId() {

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.state.MetadataRecords;
@@ -36,8 +35,7 @@ public final class ShardRegistry {
     private final Map<String, ShardInfo> applicants = new TreeMap<>();
 
     private final Map<String, List<String>> differingSettings = new HashMap<>();
-    /** The last shard that has expected another store as main. */
-    private @Nullable ShardInfo orphan;
+    private boolean hasReportedOrphan;
 
     ShardRegistry(
             Foundation core,
@@ -81,12 +79,20 @@ public final class ShardRegistry {
         return missing;
     }
 
+    /**
+     * Runs a task when any other shard has committed a version, or after a timeout. Tasks run in the order of these calls; with
+     * version 0, a task waits only for earlier ones.
+     */
+    public void whenCopied(long version, Runnable task) {
+        publisher.whenCopied(version, task);
+    }
+
     public List<ShardStatus> status() {
         List<ShardStatus> all = new ArrayList<>();
         for (ShardInfo shard : directory.isSharded() ? directory.shards() : List.of(directory.current())) {
             String name = shard.name();
             boolean awaitsReplacement = name.equals(directory.self())
-                    ? hasOrphan() || shard.storeId() != directory.storeId()
+                    ? directory.hasOrphan() || directory.awaitsReplacement()
                     : applicant(name).isPresent();
             all.add(new ShardStatus(
                     shard,
@@ -96,10 +102,6 @@ public final class ShardRegistry {
                     awaitsReplacement));
         }
         return all;
-    }
-
-    private boolean hasOrphan() {
-        return orphan != null && network.leader(orphan.name(), orphan.storeId()).isPresent();
     }
 
     private Optional<ShardInfo> applicant(String name) {
@@ -126,7 +128,7 @@ public final class ShardRegistry {
      */
     public CompletableFuture<Void> replace(String name, boolean force) {
         if (name.equals(ShardInfo.MAIN) && directory.isMain())
-            return recovery.takeOver(directory.storeId(), force).thenRun(() -> orphan = null);
+            return recovery.takeOver(directory.storeId(), force).thenRun(() -> directory.setOrphan(null));
         metadata.checkChangeable();
         ShardInfo next = applicant(name)
                 .orElseThrow(() -> refusal("no restored store of shard '" + name
@@ -161,6 +163,14 @@ public final class ShardRegistry {
             boolean isTaken = directory.shard(from).isPresent();
             if (!isTaken) checkAdmission(from, check.settings());
             reply.accept(MetadataRequest.reply(isTaken));
+        } else if (request instanceof MetadataRequest.CatchUp peer) {
+            boolean isAhead =
+                    records.version() > peer.version() && directory.isRegistered(ShardInfo.MAIN, peer.mainStoreId());
+            reply.accept(
+                    isAhead
+                            ? MetadataCopy.since(records, peer.version(), peer.checksum())
+                                    .toResult()
+                            : MetadataPublisher.UNCHANGED);
         } else if (request instanceof MetadataRequest.IsRetired asked) {
             reply.accept(MetadataRequest.reply(ShardRecords.isRetired(records, asked.storeId())));
         } else {
@@ -193,8 +203,9 @@ public final class ShardRegistry {
         String problem = "the running shard 'main' is not the store that shard '"
                 + poll.shard().name()
                 + "' belongs to. Remedy: if main was restored or recreated, run 'larchmq shard replace main'";
-        if (orphan == null) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
-        orphan = poll.shard();
+        if (!hasReportedOrphan) LOG.warn("LMQ532 The shards do not form one cluster: {}", problem);
+        hasReportedOrphan = true;
+        if (!isKnown && !ShardRecords.isRetired(records, poll.shard().storeId())) directory.setOrphan(poll.shard());
         throw refusal(problem);
     }
 

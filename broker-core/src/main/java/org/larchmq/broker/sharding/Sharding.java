@@ -30,6 +30,6 @@ public record Sharding(ShardDirectory directory, ShardCalls calls, ClusterMetada
             }
         });
         if (directory.isMain()) registry.watchForReplacement(calls);
-        else calls.whenDurable(new MetadataPoller(core, network, directory, calls, metadata)::poll);
+        else new MetadataPoller(core, network, directory, calls, metadata).poll();
     }
 }

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,12 @@ public final class TopologyReconciler {
     private final Ownership ownership;
     private final Map<SubscriptionName, String> failures = new LinkedHashMap<>();
     private final Set<Destination> unplaced = new LinkedHashSet<>();
+    private final BooleanSupplier mayClean;
     private boolean isRetryScheduled;
 
-    public TopologyReconciler(Foundation core, Topology topology, ShardQueries queries) {
+    /** @param mayClean false while what is not placed here must be kept, until the routes change again */
+    public TopologyReconciler(Foundation core, Topology topology, ShardQueries queries, BooleanSupplier mayClean) {
+        this.mayClean = mayClean;
         this.state = core.state();
         this.cycle = core.cycle();
         this.topology = topology;
@@ -88,12 +92,9 @@ public final class TopologyReconciler {
         ownership.definitions().forEach(definition -> names.add(definition.name()));
         topology.subscriptions().durable().forEach(subscription -> names.add(SubscriptionName.of(subscription)));
         names.forEach(this::reconcile);
+        if (!mayClean.getAsBoolean()) return;
         for (Destination destination : state.destinations()) {
-            boolean isLocal = destination.isPattern()
-                    || destination.isTraceTopic()
-                    || destination.isStandIn()
-                    || destination.kind().isTemporary();
-            if (!isLocal && !ownership.isReader(destination.kind(), destination.name())) unplaced.add(destination);
+            if (!destination.isPattern() && ownership.isPlacedElsewhere(destination)) unplaced.add(destination);
         }
         deleteUnplaced();
     }
@@ -138,7 +139,7 @@ public final class TopologyReconciler {
     private boolean isObsolete(Subscription local) {
         SubscriptionDefinition definition = ownership.definition(SubscriptionName.of(local));
         if (definition == null) return !ownership.isMain() && local.unsettled() == 0;
-        return definition.state() == State.DELETING || local.unsettled() == 0;
+        return definition.state() == State.DELETING || (local.unsettled() == 0 && mayClean.getAsBoolean());
     }
 
     private void retryLater() {

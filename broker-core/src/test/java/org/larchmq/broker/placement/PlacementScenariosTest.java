@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
+import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -21,10 +26,12 @@ import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.routing.PlacementRule;
 import org.larchmq.routing.PlacementRule.Phase;
+import org.larchmq.routing.Route;
 import org.larchmq.routing.SlotTable.By;
 import org.larchmq.routing.Slots;
 
@@ -443,5 +450,103 @@ class PlacementScenariosTest {
         assertThat(shards.routes().version() - before).isEqualTo(3);
         assertThat(shards.broker("main").shard.administrator().placement().heldPartitions())
                 .isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREPARING, b c", "SEALING, b c", "RELEASING, b c", "STABLE, b c", "RELEASING, b", "RELEASING, c"})
+    void ownersTakeSendsAfterMainDiesWithAVersionThatTheyLack(Phase last, String cutOff) {
+        place("q", "main", "b", "c");
+        var metadata = shards.broker("main").shard.sharding().metadata();
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        metadata.onApplied(() -> {
+            var rule = PlacementRule.decode(new ByteReader(ByteBuffer.wrap(metadata.get("placement/rule/q"))));
+            if (rule.phase() != last) return;
+            for (String shard : cutOff.split(" ")) shards.network.cut("main", shard);
+            written.complete(null);
+        });
+        shards.submit(admin -> admin.set("q", List.of("b", "c"), By.KEY, false, false));
+        shards.await(written);
+        shards.advance(100);
+        Route newest = shards.names.stream()
+                .map(shard -> shards.broker(shard).shard.door().routes().route("q"))
+                .max(Comparator.comparingLong(Route::version))
+                .orElseThrow();
+        shards.crash("main");
+        shards.advance(2_000);
+
+        for (String shard : List.of("b", "c")) {
+            SimulatedClient client = connect(shard);
+            Reply opened = ask(then -> client.session.openRouted(client.request(then), QUEUE, "q", newest.version()));
+            assertThat(opened.code()).as(shard).isEqualTo(ErrorCode.OK);
+            assertThat(send(client, (int) opened.value(), new Draft())).isEqualTo(ErrorCode.OK);
+        }
+    }
+
+    @Test
+    void futureOwnerRefusesAVersionThatMayBeTheSwitch() {
+        place("q", "b", "c");
+        open(connectSilent("b"), QUEUE, "q");
+        assertThat(place("q", "c").isDone()).isFalse();
+
+        SimulatedClient client = connect("c");
+        long next = shards.routes().version() + 2;
+        assertThat(ask(then -> client.session.openRouted(client.request(then), QUEUE, "q", next))
+                        .code())
+                .isEqualTo(ErrorCode.STALE_ROUTE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"t.a", "t.*"})
+    void subscriptionCreatedAfterTheSealWaitsForUndecidedMessages(String topic) {
+        SimulatedClient sender = connect("main");
+        sender.send(1, open(sender, TOPIC, "t.a"), encode(new Draft().key("k")), code -> {});
+        place("t.>", "b");
+        assertThat(define(topic, "").code()).isEqualTo(ErrorCode.OK);
+        SimulatedClient held = subscribe("b", topic);
+        ask(then -> sender.commit(1, List.of(), List.of(), then));
+        store("b", TOPIC, "t.a", new Draft().key("k"));
+
+        SimulatedClient first = subscribe("main", topic);
+        assertThat(first.deliveries).hasSize(1);
+        assertThat(held.deliveries).isEmpty();
+
+        ask(then -> first.acknowledge(true, then, new long[] {1, 1, 1}));
+        shards.advance(1_000);
+        assertThat(held.deliveries).hasSize(1);
+        assertThat(shards.routes().ruleFor("t.a").phase()).isEqualTo(Phase.STABLE);
+    }
+
+    private SimulatedClient subscribe(String shard, String topic) {
+        SimulatedClient client = connect(shard);
+        assertThat(ask(then -> client.subscribe(1, topic, "audit", SHARED_DURABLE, "", 10, then))
+                        .code())
+                .isEqualTo(ErrorCode.OK);
+        shards.advance(1_000);
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesThatANewMainConfirmedAloneStayReadable(boolean wasDefined) {
+        for (String name : List.of("q", "t", "unused")) place(name, "b");
+        if (wasDefined) define("t", "");
+        shards.network.isolate("main");
+        shards.loseDisk("main");
+        shards.start("main");
+        shards.advance(100);
+        subscribe("main", "t").disconnect();
+        store("main", QUEUE, "q", new Draft());
+        store("main", TOPIC, "t", new Draft().dueAfter(8_000));
+        shards.network.heal();
+        shards.advance(1_000);
+
+        shards.await(shards.broker("main").shard.sharding().registry().replace("main", false));
+        shards.advance(8_000);
+
+        assertThat(consume("main", "q").deliveries).hasSize(1);
+        assertThat(subscribe("main", "t").deliveries).hasSize(1);
+        assertThat(shardsWithSubscription()).containsExactly("main", "b");
+        assertThat(shards.broker("b").shard.door().routes().readers(QUEUE, "q")).containsExactly("main", "b");
+        assertThat(shards.routes().readers(QUEUE, "unused")).containsExactly("b");
     }
 }

@@ -80,6 +80,13 @@ public final class SimulatedShards {
         disks.put(shard, disk(shard).afterPowerLoss());
     }
 
+    /** The next start creates an empty store with another id. */
+    public void loseDisk(String shard) {
+        crash(shard);
+        disks.remove(shard);
+        network.changeStoreId(shard);
+    }
+
     public void advance(long millis) {
         if (running.isEmpty()) clock.advanceMillis(millis);
         network.advance(millis);

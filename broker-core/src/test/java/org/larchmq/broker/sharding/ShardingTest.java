@@ -257,8 +257,12 @@ class ShardingTest {
         crash("main");
         disks.remove("main");
         network.changeStoreId("main");
+        network.isolate("main");
         start("main");
         for (int i = 0; i < 5; i++) write("x", 9);
+        network.heal();
+        network.advance(1_000);
+        assertThatThrownBy(() -> write("x", 9)).hasMessageContaining("larchmq shard replace main");
         assertThat(on("main").registry().status().get(0).awaitsReplacement()).isTrue();
 
         await(on("main").registry().replace("main", false));

@@ -1,0 +1,84 @@
+package org.larchmq.broker.placement;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.Retries;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.topology.Topology;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.routing.PlacementRule;
+import org.larchmq.routing.Routes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the data of a restored or recreated main readable after it has adopted the cluster's placement. Main becomes a former
+ * owner in the rules that do not lead to its messages, and its durable subscriptions of placed topics get definitions.
+ */
+@NullMarked
+final class StrandedDataRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(StrandedDataRecovery.class);
+
+    private final Foundation core;
+    private final Topology topology;
+    private final Ownership ownership;
+    private final LeftoverScanner leftovers;
+    private final ChangeCoordinator coordinator;
+    private List<PlacementRule> amendedRules = List.of();
+
+    StrandedDataRecovery(Foundation core, Topology topology, LeftoverScanner leftovers, ChangeCoordinator coordinator) {
+        this.core = core;
+        this.topology = topology;
+        this.ownership = topology.ownership();
+        this.leftovers = leftovers;
+        this.coordinator = coordinator;
+    }
+
+    /** Whether the routes lead to all messages on this shard. */
+    boolean isClear() {
+        return amendedRules.isEmpty();
+    }
+
+    /** Call it whenever the routes change. */
+    void check() {
+        amendedRules = List.of();
+        if (!ownership.isMain() || !ownership.isSharded()) return;
+        Routes routes = ownership.routes();
+        List<Destination> elsewhere = core.state().destinations().stream()
+                .filter(ownership::isPlacedElsewhere)
+                .toList();
+        amendedRules = leftovers.contentsByDestination(elsewhere).keySet().stream()
+                .flatMap(each -> routes.sources(each.kind(), each.name()).stream())
+                .map(route -> route.rule().pattern())
+                .distinct()
+                .flatMap(pattern -> routes.rule(pattern).stream())
+                .map(rule -> rule.withFormer(rule.former().with(Routes.MAIN)))
+                .toList();
+        if (!isClear() || hasUndefinedSubscription()) core.cycle().later(this::write);
+    }
+
+    private boolean hasUndefinedSubscription() {
+        return topology.subscriptions().durable().stream()
+                .map(SubscriptionDefinition::of)
+                .anyMatch(
+                        local -> ownership.definition(local.name()) == null && !local.isOnlyOnMain(ownership.routes()));
+    }
+
+    private void write() {
+        List<PlacementRule> rules = amendedRules;
+        var refusal = Retries.attempt(() -> coordinator.write(rules));
+        if (refusal.isPresent()) {
+            if (refusal.get().code() == ErrorCode.DISK_FULL)
+                core.cycle().runLater(Retries.MAX_DELAY_MILLIS, this::write);
+            return;
+        }
+        for (PlacementRule rule : rules) {
+            LOG.warn(
+                    "LMQ281 Shard 'main' has messages under the rule '{}', and is read as a former owner. Remedy: consume or purge them, then run 'larchmq placement prune'",
+                    rule.pattern());
+        }
+    }
+}
