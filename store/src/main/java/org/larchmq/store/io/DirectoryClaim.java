@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,7 +15,6 @@ import org.slf4j.LoggerFactory;
  * share. One thread at a time.
  */
 final class DirectoryClaim implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryClaim.class);
 
     private FileChannel channel; // null while nothing is claimed
 
@@ -33,7 +31,8 @@ final class DirectoryClaim implements AutoCloseable {
                     "held by process " + ProcessHandle.current().pid() + " (this one)",
                     null);
         } catch (IOException e) {
-            LOG.debug("This system cannot lock the directory {}, so only its lock file counts", directory, e);
+            LoggerFactory.getLogger(DirectoryClaim.class)
+                    .debug("This system cannot lock the directory {}, so only its lock file counts", directory, e);
         }
     }
 
@@ -42,7 +41,7 @@ final class DirectoryClaim implements AutoCloseable {
         try {
             if (channel != null) channel.close();
         } catch (IOException e) {
-            LOG.debug("The claim of a data directory did not end cleanly", e);
+            LoggerFactory.getLogger(DirectoryClaim.class).debug("The claim of a data directory did not end cleanly", e);
         }
     }
 }
