@@ -184,13 +184,15 @@ final class Routes extends Handler.Abstract {
         boolean isLong = response.getStatus() == 414 || response.getStatus() == 431;
         return send(
                 Reply.of(
-                        isLong
-                                ? AdminError.TOO_LARGE.because(
-                                        "URL and headers have more than " + HttpServer.MOST_HEADER_BYTES + " bytes",
-                                        "shorten them")
-                                : AdminError.BAD_REQUEST.because(
-                                        "this is LarchMQ's admin.port, and the request is not valid HTTP",
-                                        "connect messaging clients to network.port")),
+                                isLong
+                                        ? AdminError.TOO_LARGE.because(
+                                                "URL and headers have more than " + HttpServer.MOST_HEADER_BYTES
+                                                        + " bytes",
+                                                "shorten them")
+                                        : AdminError.BAD_REQUEST.because(
+                                                "this is LarchMQ's admin.port, and the request is not valid HTTP",
+                                                "connect messaging clients to network.port"))
+                        .with("Connection", "close"),
                 response,
                 callback);
     }
