@@ -317,6 +317,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
+              <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
               <doclint>none</doclint>
               <legacyMode>true</legacyMode>
               <notimestamp>true</notimestamp>
