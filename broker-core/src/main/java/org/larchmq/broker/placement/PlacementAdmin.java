@@ -34,6 +34,7 @@ import org.larchmq.routing.Slots;
  */
 @NullMarked
 public final class PlacementAdmin {
+    private static final long PRUNE_MILLIS = 5_000;
     private static final long WAIT_MILLIS = 5_000;
     private static final long POLL_MILLIS = 20;
 
@@ -162,34 +163,48 @@ public final class PlacementAdmin {
 
     /** With {@code force} it also removes an unreachable shard whose drain has been started, and abandons its data. */
     public CompletableFuture<PlacementResult> removeShard(String shard, boolean force, boolean dryRun) {
-        return execute(dryRun, command -> {
-            command.describe("Shard '" + shard + "'", "removed");
-            if (shard.equals(Routes.MAIN))
-                throw ChangePlanner.refusal("shard 'main' holds the metadata; it can be drained, but not removed");
-            planner().requireShard(shard);
-            List<String> owned = planner().ownedBy(shard).stream()
-                    .map(rule -> "'" + rule.pattern() + "'")
-                    .toList();
-            ShardReport.ofObstacles(owned)
-                    .requireClear(
-                            ErrorCode.ILLEGAL_STATE,
-                            "run 'larchmq shard drain " + shard + "' first; these rules use the shard");
-            List<PlacementRule> rules = rulesNaming(shard);
-            command.ask(List.of(shard), new ShardQuery(ShardQuery.Kind.LEFTOVERS, shard), report -> {
-                if (force
-                        && !report.isComplete()
-                        && sharding.directory().leader(shard).isEmpty()) {
-                    command.details.add("the shard is unreachable, and any messages on it are abandoned");
-                } else {
-                    report.requireClear(ErrorCode.ILLEGAL_STATE, "removing shard '" + shard + "' could lose data");
-                    rules.stream()
-                            .filter(rule -> rule.from().shards().contains(shard))
-                            .forEach(ChangePlanner::requireStable);
-                }
-                if (!rules.equals(rulesNaming(shard))) throw changedMeanwhile();
-                if (!dryRun) remove(shard, rules);
-                command.finish();
-            });
+        return execute(dryRun, command -> checkAndRemove(command, shard, force, dryRun, false));
+    }
+
+    /** Runs twice for a reachable shard: its clients must learn that it has no partitions before it disconnects them. */
+    private void checkAndRemove(Command command, String shard, boolean force, boolean dryRun, boolean isPruned) {
+        command.describe("Shard '" + shard + "'", "removed");
+        if (shard.equals(Routes.MAIN))
+            throw ChangePlanner.refusal("shard 'main' holds the metadata; it can be drained, but not removed");
+        planner().requireShard(shard);
+        List<String> owned = planner().ownedBy(shard).stream()
+                .map(rule -> "'" + rule.pattern() + "'")
+                .toList();
+        ShardReport.ofObstacles(owned)
+                .requireClear(
+                        ErrorCode.ILLEGAL_STATE,
+                        "run 'larchmq shard drain " + shard + "' first; these rules use the shard");
+        List<PlacementRule> rules = rulesNaming(shard);
+        command.ask(List.of(shard), new ShardQuery(ShardQuery.Kind.LEFTOVERS, shard), report -> {
+            if (force
+                    && !report.isComplete()
+                    && sharding.directory().leader(shard).isEmpty()) {
+                command.details.add("the shard is unreachable, and any messages on it are abandoned");
+            } else {
+                report.requireClear(ErrorCode.ILLEGAL_STATE, "removing shard '" + shard + "' could lose data");
+                rules.stream()
+                        .filter(rule -> rule.from().shards().contains(shard))
+                        .forEach(ChangePlanner::requireStable);
+            }
+            if (!rules.equals(rulesNaming(shard))) throw changedMeanwhile();
+            if (!dryRun && !isPruned && report.isComplete()) {
+                dropFormerOwner(shard, rules);
+                Runnable again = () -> checkAndRemove(command, shard, force, false, true);
+                sharding.registry()
+                        .awaitVersion(
+                                sharding.metadata().version(),
+                                List.of(shard),
+                                PRUNE_MILLIS,
+                                missing -> command.run(again));
+                return;
+            }
+            if (!dryRun) remove(shard, rules);
+            command.finish();
         });
     }
 
@@ -203,10 +218,14 @@ public final class PlacementAdmin {
                 .toList();
     }
 
-    private void remove(String shard, List<PlacementRule> rules) {
+    private void dropFormerOwner(String shard, List<PlacementRule> rules) {
         coordinator.write(rules.stream()
                 .map(rule -> rule.withFormer(rule.former().without(List.of(shard))))
                 .toList());
+    }
+
+    private void remove(String shard, List<PlacementRule> rules) {
+        dropFormerOwner(shard, rules);
         sharding.registry().remove(shard);
         if (!ownership.isSharded()) ownership.update().removeAll().write();
     }

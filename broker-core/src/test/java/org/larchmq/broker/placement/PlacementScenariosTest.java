@@ -6,6 +6,7 @@ import static org.larchmq.message.DestinationKind.QUEUE;
 import static org.larchmq.message.DestinationKind.TOPIC;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -307,6 +308,22 @@ class PlacementScenariosTest {
         admin(admin -> admin.removeShard("b", false));
         assertThat(shards.routes().rules()).isEmpty();
         store("main", QUEUE, "q", new Draft());
+    }
+
+    @Test
+    void clientsStopReadingAShardBeforeItIsRetired() {
+        place("q", "c");
+        SimulatedClient consumer = consume("c", "q");
+        admin(admin -> admin.drain("c", false, false));
+        assertThat(consumer.routes.readers(QUEUE, "q")).contains("c");
+        var sharding = shards.broker("c").shard.sharding();
+        List<String> readersAtRetirement = new ArrayList<>();
+        sharding.metadata().onApplied(() -> {
+            if (sharding.directory().isRetired()) readersAtRetirement.addAll(consumer.routes.readers(QUEUE, "q"));
+        });
+        admin(admin -> admin.removeShard("c", false));
+        shards.advance(2_000);
+        assertThat(readersAtRetirement).isNotEmpty().doesNotContain("c");
     }
 
     @Test
