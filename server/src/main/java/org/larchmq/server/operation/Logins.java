@@ -86,6 +86,10 @@ public final class Logins {
         if (!user.isEmpty()) {
             login = loginOf(user); // first, so that a change during the check voids the token
             byPassword(from, user, PASSWORD.in(request));
+            if (login.verifier.isEmpty() && verifierOf(user).isPresent()) { // replicated during the check
+                login = loginOf(user);
+                byPassword(from, user, PASSWORD.in(request));
+            }
         } else if (TICKET.in(request).isEmpty()) {
             login = loginOf(certified(from, certificate));
         } else {
