@@ -97,7 +97,7 @@ public final class Broker implements AutoCloseable {
     private ExecutorService checkpointThread;
     private ExecutorService spaceThread;
     private volatile ShardRuntime runtime; // null while another broker of the cluster serves clients
-    private ClusterNode node; // null for a broker that stands alone
+    private ClusterNode node; // null for a standalone broker
     private ClientPorts clients;
     private Endpoint endpoint;
     private List<ProtocolPort> protocolPorts = List.of();
