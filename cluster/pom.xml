@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.larchmq</groupId>
     <artifactId>larchmq</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>larchmq-cluster</artifactId>
   <name>LarchMQ cluster</name>

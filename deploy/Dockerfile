@@ -1,5 +1,5 @@
 # The distribution as an image. After `mvn -DskipTests package`:
-#   docker build -f deploy/Dockerfile -t larchmq:0.1.0-SNAPSHOT server/target/larchmq
+#   docker build -f deploy/Dockerfile -t larchmq:0.4.0 server/target/larchmq
 FROM eclipse-temurin:17-jre
 COPY . /opt/larchmq
 COPY deploy/container.yaml /opt/larchmq/conf/larchmq.yaml

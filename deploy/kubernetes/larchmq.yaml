@@ -121,7 +121,7 @@ spec:
                   app.kubernetes.io/instance: larchmq
       containers:
         - name: broker
-          image: "larchmq:0.1.0-SNAPSHOT"
+          image: "larchmq:0.4.0"
           command:
             - sh
             - -ec
