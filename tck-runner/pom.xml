@@ -14,8 +14,8 @@
   <properties>
     <automatic.module.name>org.larchmq.tck</automatic.module.name>
     <tck.version>11.0.3</tck.version>
-    <pooled-jms.version>3.2.3</pooled-jms.version>
-    <spring.version>7.0.9</spring.version>
+    <pooled-jms.version>3.2.6</pooled-jms.version>
+    <spring.version>7.1.1</spring.version>
     <tck.common.version>11.1.0</tck.common.version>
   </properties>
 

@@ -16,7 +16,7 @@
     <!-- the tests share one installation of each server -->
     <forkCount>1</forkCount>
     <arquillian.version>1.10.0.Final</arquillian.version>
-    <h2.version>2.3.232</h2.version>
+    <h2.version>2.6.260</h2.version>
     <artemis.version>2.40.0</artemis.version>
     <!-- -Dskip.wildfly=true leaves a server out -->
     <skip.wildfly>false</skip.wildfly>
