@@ -47,7 +47,7 @@
     <!-- most tests are too short to repay the optimizing compiler -->
     <surefire.jvm.args>-XX:TieredStopAtLevel=1</surefire.jvm.args>
     <!-- JUnit tags of the other test tiers: see the profiles ci and soak -->
-    <excludedGroups>integration,soak</excludedGroups>
+    <excludedGroups>slow,integration,soak</excludedGroups>
     <soak>false</soak>
     <!-- more JVMs than CPUs on a small machine: many tests wait for timeouts and elections -->
     <forkCount>3</forkCount>
@@ -225,11 +225,8 @@
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>
-          <!-- .mvn/jvm.config exports what the formatter needs of the compiler -->
+          <!-- .mvn/jvm.config exports what the formatter needs of the compiler; .ci/checks.d/format runs the check -->
         </configuration>
-        <executions>
-          <execution><id>formatting</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -261,7 +258,7 @@
       </build>
     </profile>
     <profile>
-      <!-- for .ci/run, which provides what the tests tagged "integration" need -->
+      <!-- for .ci/run: adds the tests tagged "slow", and those tagged "integration", whose software it provides -->
       <id>ci</id>
       <modules><module>bench/peerbench</module></modules>
       <properties><excludedGroups>soak</excludedGroups></properties>
