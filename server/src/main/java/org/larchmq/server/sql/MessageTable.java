@@ -75,7 +75,8 @@ final class MessageTable extends VirtualTable {
                     TableFilter[] filters,
                     int filter,
                     SortOrder order,
-                    AllColumnsForPlan used) {
+                    AllColumnsForPlan used,
+                    boolean isSelectCommand) {
                 return ESTIMATED_ROWS;
             }
         };
