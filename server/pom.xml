@@ -159,6 +159,11 @@
           </exclusions>
         </dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>axe-core</artifactId><version>4.6.3</version><scope>test</scope></dependency>
+        <!-- builds the starter first: ReleasedApiTest reads its classes -->
+        <dependency>
+          <groupId>org.larchmq</groupId><artifactId>larchmq-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -25,7 +25,7 @@ import org.larchmq.jms.options.Option;
 import org.larchmq.wire.Compression;
 import org.larchmq.wire.ErrorCode;
 
-/** A program written against release 7580d16. It compiles against that release too; keep it so. */
+/** A program written against release 0.1. It compiles against that release too; keep it so. */
 @SuppressWarnings("deprecation")
 class FirstReleaseApiTest {
     /** {@code new LarchQueue("orders")}, as that release stored it in a JNDI directory. */

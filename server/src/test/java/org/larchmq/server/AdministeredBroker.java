@@ -23,6 +23,7 @@ import org.larchmq.broker.StartListener;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
+import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.json.Json;
@@ -48,6 +49,7 @@ public final class AdministeredBroker implements AutoCloseable {
     private final Security security;
     private final BrokerSettings settings;
     private final ClusterSettings cluster; // null for a broker that stands alone
+    private final List<ProtocolPort> protocolPorts;
     private Broker broker;
 
     /** What a command has done. */
@@ -71,6 +73,7 @@ public final class AdministeredBroker implements AutoCloseable {
         owner = secret.text();
         security = new Security(read.get().security(data), secret, cluster != null);
         settings = read.get().brokerSettings(data, security);
+        protocolPorts = read.get().protocolPorts();
         administration = new Administration(settings, read.get(), read, owner);
     }
 
@@ -120,7 +123,7 @@ public final class AdministeredBroker implements AutoCloseable {
             administration.open(port);
             beforeRecovery.run();
         };
-        broker = cluster == null ? Broker.start(settings, starting) : Broker.startMember(settings, cluster, starting);
+        broker = Broker.start(settings, Optional.ofNullable(cluster), protocolPorts, starting);
         administration.node().started(broker);
         RunningBroker.here("127.0.0.1", broker.port(), owner)
                 .administeredAt(url())
@@ -138,6 +141,11 @@ public final class AdministeredBroker implements AutoCloseable {
 
     public int tlsPort() {
         return broker.tlsPort();
+    }
+
+    /** The port that a setting such as {@code rocketmq.port=0} has opened. */
+    public int protocolPort(String setting) {
+        return broker.protocolPort(setting);
     }
 
     /** Calls an operation as the owner. @param arguments names and values in turn */

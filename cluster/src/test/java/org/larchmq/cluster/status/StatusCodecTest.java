@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class StatusCodecTest {
-    /** In the layout of release 397d5142, whose command line reads it. */
+    /** In the layout of release 0.2, whose command line reads it. */
     private static final String RELEASED = """
             cluster=shop|joined=true|epoch=4|replicas=3|wanted=3|majority=2|answers=leader|leader=a:1|logEpoch=4|\
             logEnd=4096|featureLevel=1|committed=4000|flush=async|problem=

@@ -1,5 +1,7 @@
 package org.larchmq.server.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -7,45 +9,76 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Records a data directory with the release on the class path, and what that same release reads from it. See
+ * Records data directories with the release on the class path, and what that same release reads from them. See
  * {@code src/test/releases/README.md}.
  */
 final class FixtureRecorder {
-    private final Path data = Files.createTempDirectory("larchmq-fixture");
-    private final boolean isMember;
-    private Process broker;
+    /**
+     * A cluster stores its brokers' addresses, and dials them when a test opens it. These ports are below the ephemeral range,
+     * so no other test listens on them.
+     */
+    private static final int FIRST_PORT = 19_680, PORTS_PER_BROKER = 10, CLUSTER_PORT = 2, REMOTING_PORT = 6;
 
-    private FixtureRecorder(boolean isMember) throws IOException {
-        this.isMember = isMember;
+    /** Leaves out what describes the process and its machine. */
+    private static final String STORED_FILES =
+            "((main|b)/)?((commitlog|queues|catalog|index|cluster)/.*|format|stopped|id|users.yaml)";
+
+    private enum Kind {
+        CLEAN,
+        KILLED,
+        BACKUP,
+        MEMBER,
+        SHARDS
     }
 
-    /** Takes the output directory, and one of clean, killed and member. */
+    private final Path output;
+    private final Kind kind;
+    private final String name;
+    private final List<Process> processes = new ArrayList<>();
+    private Path root = Files.createTempDirectory("larchmq-fixture");
+
+    private FixtureRecorder(Path output, String name) throws IOException {
+        this.output = output;
+        this.name = name;
+        kind = Kind.valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    /** Takes the release's directory, which has its larchmq.yaml, and the kinds of fixture in lower case. */
     public static void main(String[] arguments) throws Exception {
-        String kind = arguments[1];
-        FixtureRecorder recorder = new FixtureRecorder(kind.equals("member"));
+        Path output = Path.of(arguments[0]).toAbsolutePath();
+        List<FixtureRecorder> recorders = new ArrayList<>();
+        for (String name : List.of(arguments).subList(1, arguments.length))
+            recorders.add(new FixtureRecorder(output, name));
+        Path users = Files.createTempDirectory("larchmq-fixture"); // one salt, so that tests derive the login key once
         try {
-            recorder.fill();
-            recorder.stop(kind.equals("clean"));
-            recorder.zip(Path.of(arguments[0], kind + ".zip"));
-            FixtureClient client = recorder.start("1h");
+            run(users, "user", "add", FixtureClient.USER);
+            for (FixtureRecorder recorder : recorders) recorder.record(users.resolve("users.yaml"));
             Thread.sleep(FixtureClient.SHORT_DELAY.toMillis());
-            Files.writeString(Path.of(arguments[0], kind + ".txt"), client.drain());
+            for (FixtureRecorder recorder : recorders) recorder.transcribe();
         } finally {
-            if (recorder.broker != null) recorder.stop(false);
+            for (FixtureRecorder recorder : recorders) recorder.stop(false);
         }
+        System.exit(0); // the open transactions still have threads
     }
 
-    private void fill() throws Exception {
-        run("user", "add", FixtureClient.USER);
-        FixtureClient client = start("100ms");
+    private void record(Path users) throws Exception {
+        for (Path data : directories()) Files.createDirectories(data);
+        Files.copy(users, main().resolve("users.yaml"));
+        List<FeatureFixture> features = FeatureFixture.all(kind == Kind.SHARDS);
+
+        FixtureBroker broker = start("100ms", true);
+        FixtureClient client = new FixtureClient(broker.port());
+        for (FeatureFixture feature : features) feature.prepare(broker);
+        for (FeatureFixture feature : features) feature.write(broker, "old");
         client.writeBacklog("old");
-        for (int round = 0; Files.exists(data.resolve("commitlog/00000000000000000000.log")); round++) {
-            if (round == 50) throw new IllegalStateException("the broker does not delete its first segment");
+        for (int round = 0; directories().stream().anyMatch(FixtureRecorder::hasFirstSegment); round++) {
+            if (round == 100) throw new IllegalStateException("the broker does not delete its first segment");
             client.churn();
             Thread.sleep(200);
         }
@@ -56,55 +89,96 @@ final class FixtureRecorder {
         for (int i = 0; i < 3; i++) client.churn(); // puts the branches into a segment head
         stop(true);
 
-        client = start("1h"); // leaves the rest after the last checkpoint
+        broker = start("1h", false); // leaves the rest after the last checkpoint
+        client = new FixtureClient(broker.port());
+        for (FeatureFixture feature : features) feature.write(broker, "new");
         client.writeBacklog("new");
         client.consumeSome("new");
         client.writeNonPersistent("new");
-        if (hasAdministration()) {
-            run("transactions", "rollback", "1:03:01", "--yes");
-            run("transactions", "commit", "1:04:01", "--yes");
-            run("destination", "set", "orders", "limit.messages", "5000");
-        } else {
-            run("transactions", "rollback", "1:03:01");
-            run("transactions", "commit", "1:04:01");
+        run(main(), "transactions", "rollback", "1:03:01", "--yes");
+        run(main(), "transactions", "commit", "1:04:01", "--yes");
+        broker.set("queue://orders", "limit.messages", "5000");
+        if (kind == Kind.MEMBER) {
+            for (String command : List.of("status", "nodes"))
+                Files.writeString(
+                        output.resolve("cluster-" + command + ".json"), run(main(), "cluster", command, "-o", "json"));
         }
         client.beginTransaction();
         client.writeDelayed("later", FixtureClient.SHORT_DELAY);
+
+        Path source = root;
+        if (kind == Kind.BACKUP) {
+            source = Files.createTempDirectory("larchmq-fixture").resolve("backup");
+            run(main(), "backup", source.toString());
+        }
+        stop(kind == Kind.CLEAN);
+        zip(source);
     }
 
-    private static boolean hasAdministration() {
-        return FixtureRecorder.class.getResource("/org/larchmq/server/operation/Operations.class") != null;
+    /** Reads the archive, as a test does. */
+    private void transcribe() throws Exception {
+        root = Fixtures.unpack(output.resolve(name + ".zip"), Files.createTempDirectory("larchmq-fixture"));
+        FixtureBroker broker = start("1h", false);
+        Files.writeString(output.resolve(name + ".txt"), Fixtures.drain(broker));
+        Files.write(output.resolve(name + "-features.txt"), FeatureFixture.transcript(broker, kind == Kind.SHARDS));
+        stop(false);
     }
 
-    private FixtureClient start(String checkpointInterval) throws IOException {
-        List<String> words = new ArrayList<>(List.of(
-                "start",
-                "--port=0",
-                "--set=store.segmentSize=1MiB",
-                "--set=redelivery.maxDeliveries=3",
-                "--set=store.checkpointInterval=" + checkpointInterval));
-        if (isMember) words.addAll(List.of("--cluster=test", "--set=cluster.replicas=1"));
-        if (isMember && broker == null) words.add("--bootstrap");
-        broker = launch(words);
-        String ready = broker.inputReader().readLine();
-        return new FixtureClient(Integer.parseInt(ready.substring(ready.lastIndexOf(':') + 1)));
+    private List<Path> directories() {
+        return kind == Kind.SHARDS ? List.of(root.resolve("main"), root.resolve("b")) : List.of(root);
+    }
+
+    private Path main() {
+        return directories().get(0);
+    }
+
+    private static boolean hasFirstSegment(Path data) {
+        return Files.exists(data.resolve("commitlog/00000000000000000000.log"));
+    }
+
+    private FixtureBroker start(String checkpointInterval, boolean isFirstStart) throws IOException {
+        boolean isCluster = kind == Kind.MEMBER || kind == Kind.SHARDS;
+        int port = FIRST_PORT;
+        for (Path data : directories()) {
+            List<String> words = new ArrayList<>(List.of(
+                    "start",
+                    "--config=" + output.resolve("larchmq.yaml"),
+                    "--port=" + port,
+                    "--set=rocketmq.port=" + (port + REMOTING_PORT),
+                    "--set=store.checkpointInterval=" + checkpointInterval));
+            if (isCluster) words.addAll(List.of("--cluster=test", "--set=cluster.replicas=1"));
+            if (isCluster && isFirstStart) words.add("--bootstrap");
+            if (!data.equals(main())) words.addAll(List.of("--shard=b", "--seed=127.0.0.1:" + (FIRST_PORT + CLUSTER_PORT)));
+            Process process = launch(data, words);
+            processes.add(process);
+            if (process.inputReader().readLine() == null) throw new IOException("the broker has not started");
+            port += PORTS_PER_BROKER;
+        }
+        FixtureBroker broker = FixtureBroker.on(main(), FIRST_PORT + REMOTING_PORT);
+        if (isCluster) broker.awaitShards(directories().size());
+        return broker;
     }
 
     private void stop(boolean gracefully) throws InterruptedException {
-        if (gracefully) broker.toHandle().destroy();
-        else broker.destroyForcibly();
-        broker.waitFor();
+        for (Process process : processes) {
+            if (gracefully) process.toHandle().destroy();
+            else process.destroyForcibly();
+        }
+        for (Process process : processes) process.waitFor();
+        processes.clear();
     }
 
-    private void run(String... words) throws IOException, InterruptedException {
-        Process command = launch(List.of(words));
+    private static String run(Path data, String... words) throws IOException, InterruptedException {
+        Process command = launch(data, List.of(words));
         try (Writer password = command.outputWriter()) {
             password.write(FixtureClient.USER + "\n");
         }
+        String out = new String(command.getInputStream().readAllBytes(), UTF_8);
         if (command.waitFor() != 0) throw new IOException(List.of(words) + " failed");
+        return out;
     }
 
-    private Process launch(List<String> words) throws IOException {
+    private static Process launch(Path data, List<String> words) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "java",
                 "-XX:TieredStopAtLevel=1",
@@ -118,14 +192,16 @@ final class FixtureRecorder {
                 .start();
     }
 
-    /** Leaves out the files that describe the process and its machine. */
-    private void zip(Path target) throws IOException {
-        try (var zip = new ZipOutputStream(Files.newOutputStream(target));
-                Stream<Path> files = Files.walk(data)) {
+    private void zip(Path source) throws IOException {
+        try (var zip = new ZipOutputStream(Files.newOutputStream(output.resolve(name + ".zip")));
+                Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                String name = data.relativize(file).toString();
-                if (!name.matches("(commitlog|queues|catalog|cluster)/.*|format|stopped|id|users.yaml")) continue;
-                zip.putNextEntry(new ZipEntry(name));
+                String entry = source.relativize(file).toString();
+                if (!entry.matches(STORED_FILES)) {
+                    System.out.println(name + ".zip omits " + entry);
+                    continue;
+                }
+                zip.putNextEntry(new ZipEntry(entry));
                 Files.copy(file, zip);
             }
         }

@@ -1,12 +1,10 @@
 package org.larchmq.server.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -17,22 +15,36 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.AdministeredBroker.Ran;
 
-/** The data directories in {@code src/test/releases}, each named like {@code 7580d16/killed}. */
+/** The data directories in {@code src/test/releases}, each named like {@code 0.1/killed}. */
 final class Fixtures {
     static final Path RELEASES = Path.of("src/test/releases");
 
     private static final Pattern PROVIDER_PROPERTY = Pattern.compile(", (JMS_LARCH_\\w+)=.*?:(String|Integer|Long)");
+    private static final Pattern JSON_FIELD = Pattern.compile("\"(\\w+)\":");
+
+    /** Allows for the slow password hashes of old releases on a loaded machine. */
+    static final String[] SETTINGS = {
+        "network.handshakeTimeout=120s", "store.tailMemory=1MiB", "store.segmentSize=1MiB", "rocketmq.port=0"
+    };
 
     private Fixtures() {}
 
-    /** Allows for the slow password hashes of old releases on a loaded machine. */
     static AdministeredBroker start(Path data) throws Exception {
-        return new AdministeredBroker(data, "network.handshakeTimeout=120s", "store.tailMemory=1MiB").start();
+        return new AdministeredBroker(data, SETTINGS).start();
+    }
+
+    static FixtureBroker clientView(AdministeredBroker broker) throws IOException {
+        return FixtureBroker.on(broker.data, broker.protocolPort("rocketmq.port"));
     }
 
     static Path unpack(String fixture, Path directory) throws IOException {
-        try (var zip = new ZipInputStream(Files.newInputStream(RELEASES.resolve(fixture + ".zip")))) {
+        return unpack(RELEASES.resolve(fixture + ".zip"), directory);
+    }
+
+    static Path unpack(Path archive, Path directory) throws IOException {
+        try (var zip = new ZipInputStream(Files.newInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
@@ -54,16 +66,20 @@ final class Fixtures {
         return hashes;
     }
 
+    /** Consumes what {@link FixtureClient} has written. */
+    static String drain(FixtureBroker broker) throws Exception {
+        FixtureBroker.await(
+                "overdue messages are published",
+                () -> broker.items("schedule list", "destination", "topic://prices")
+                        .isEmpty());
+        return new FixtureClient(broker.port()).drain();
+    }
+
     /** Drains the broker and compares with what the release itself delivered. Only provider properties may be added. */
     static void assertContents(String fixture, AdministeredBroker broker) throws Exception {
-        await("overdue messages are published")
-                .atMost(Duration.ofMinutes(1))
-                .pollDelay(Duration.ZERO)
-                .until(() -> broker.items("schedule list", "destination", "topic://prices")
-                        .isEmpty());
         String expected = Files.readString(RELEASES.resolve(fixture + ".txt"));
         String actual = PROVIDER_PROPERTY
-                .matcher(new FixtureClient(broker.port()).drain())
+                .matcher(drain(clientView(broker)))
                 .replaceAll(property -> expected.contains(property.group(1) + "=") ? "$0" : "");
         assertThat(actual.lines()).containsExactlyElementsOf(expected.lines().toList());
 
@@ -76,8 +92,36 @@ final class Fixtures {
             assertThat(broker.larchmq("receive", "future", "--timeout=60").out().strip())
                     .isEqualTo(i == 0 ? "old" : "new");
         }
-        assertThat(broker.items("subscription list"))
+        assertThat(broker.items("subscription list", "destination", "topic://prices"))
                 .extracting(each -> each.get("name"))
                 .containsExactlyInAnyOrder("all", "eu", "noLocal", "shared", "late", "later");
+    }
+
+    /** Checks that the cluster commands still print every JSON field that the release printed. */
+    static void assertClusterJson(String release, AdministeredBroker member) throws IOException {
+        for (String command : List.of("status", "nodes")) {
+            String released = Files.readString(RELEASES.resolve(release + "/cluster-" + command + ".json"));
+            assertThat(jsonFields(member.larchmq("cluster", command, "-o", "json").out()))
+                    .containsAll(jsonFields(released));
+        }
+    }
+
+    private static List<String> jsonFields(String json) {
+        return JSON_FIELD.matcher(json).results().map(field -> field.group(1)).toList();
+    }
+
+    /** Runs a command that must refuse the directory without changing it. */
+    static void assertRefusedUntouched(Path data, String command, String reason) throws IOException {
+        Map<Path, Integer> before = fingerprint(data);
+        Ran refused = larchmq(data, command);
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err()).contains(reason);
+        assertThat(fingerprint(data)).isEqualTo(before);
+        assertThat(data.resolve("lock")).doesNotExist();
+    }
+
+    static Ran larchmq(Path data, String command) {
+        return AdministeredBroker.run(Stream.concat(Stream.of(command.split(" ")), Stream.of("--data=" + data))
+                .toArray(String[]::new));
     }
 }

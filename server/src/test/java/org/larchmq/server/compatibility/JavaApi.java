@@ -6,6 +6,8 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -15,18 +17,23 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.larchmq.server.json.Json;
 
 /** Lists what applications may use of a built checkout, one fact per line. It reads class files and loads none. */
 final class JavaApi {
     /** Marks a method that an application's own implementation must have. */
     static final String REQUIRES = " requires ";
 
-    private static final List<String> MODULES = List.of("wire", "jms-provider", "embedded", "ra-adapter");
+    private static final List<String> MODULES =
+            List.of("wire", "jms-provider", "embedded", "ra-adapter", "spring-boot-starter");
     private static final String SETTINGS = "broker-core/target/classes/org/larchmq/broker/settings";
+    private static final String SPRING_METADATA =
+            "spring-boot-starter/target/classes/META-INF/spring-configuration-metadata.json";
     private static final Pattern PUBLIC = Pattern.compile(String.join(
             "|",
             "jms[.](?!internal).*",
             "embedded[.].*",
+            "spring[.].*",
             "ra[.]([A-Z]|glassfish|outbound[.].*Factory).*",
             "broker[.]settings[.](?!EditDistance).*",
             "tls[.](TlsFiles|Password).*",
@@ -34,11 +41,11 @@ final class JavaApi {
 
     private JavaApi() {}
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws IOException {
         of(Path.of(arguments[0])).forEach(System.out::println);
     }
 
-    static SortedSet<String> of(Path checkout) {
+    static SortedSet<String> of(Path checkout) throws IOException {
         List<Path> paths = Stream.concat(
                         MODULES.stream().map(module -> module + "/target/classes"), Stream.of(SETTINGS))
                 .map(checkout::resolve)
@@ -50,6 +57,9 @@ final class JavaApi {
             if (isAccessible(type) && PUBLIC.matcher(name(type)).matches())
                 describe(type, fact -> lines.add(name(type) + fact));
         }
+        var metadata = Json.readObject(Files.readAllBytes(checkout.resolve(SPRING_METADATA)));
+        for (var property : Json.objects(metadata.get("properties")))
+            lines.add(property.get("name") + " property " + property.get("type"));
         return lines;
     }
 
@@ -76,6 +86,8 @@ final class JavaApi {
             if (!(isDeclared || isInherited) || !isVisible(member.getModifiers())) continue;
             String signature = signature(member);
             if (signature.matches("(toString|hashCode|equals)[(].*|.*[.]internal[.].*")) continue;
+            // only Spring constructs the properties, and each new one is a parameter
+            if (name(type).startsWith("spring.LarchProperties") && signature.startsWith("<init>")) continue;
             facts.accept((member.getModifiers().contains(JavaModifier.STATIC) ? " static " : " has ") + signature);
             if (isExtensible && isDeclared && member.getModifiers().contains(JavaModifier.ABSTRACT))
                 facts.accept(REQUIRES + signature);

@@ -13,13 +13,16 @@ import org.junit.jupiter.api.Test;
 
 /** Nothing that a release has offered disappears, and nothing it has offered gets a new requirement. */
 class ReleasedApiTest {
+    private static final List<String> RELEASES = List.of("0.2", "0.3");
+
     @Test
-    void clientEmbeddedAndAdapterMembersRemain() throws IOException {
+    void clientEmbeddedAdapterAndStarterMembersRemain() throws IOException {
         Set<String> current = JavaApi.of(Path.of(".."));
 
-        assertThat(breaks(released("397d5142/java-api.txt"), current)).isEmpty();
+        for (String release : RELEASES)
+            assertThat(breaks(released(release + "/java-api.txt"), current)).as(release).isEmpty();
         // the former enum became an interface, which applications never implemented: see docs/operate/upgrade.md
-        assertThat(breaks(released("7580d16/java-api.txt"), current))
+        assertThat(breaks(released("0.1/java-api.txt"), current))
                 .filteredOn(line -> !line.startsWith("added: wire.ErrorCode requires"))
                 .containsExactly("removed: wire.ErrorCode class");
     }
@@ -29,7 +32,8 @@ class ReleasedApiTest {
         Set<String> current =
                 ServerApi.of(Path.of("../docs/reference/openapi.yaml"), Path.of("../docs/reference/metrics.md"));
 
-        assertThat(breaks(released("397d5142/server-api.txt"), current)).isEmpty();
+        for (String release : RELEASES)
+            assertThat(breaks(released(release + "/server-api.txt"), current)).as(release).isEmpty();
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReleasedOptionsTest {
-    /** Each line has a URI option of release 397d5142, then its aliases. */
+    /** Each line has a URI option of releases 0.2 and 0.3, then its aliases. */
     @ParameterizedTest
     @ValueSource(
             strings = {

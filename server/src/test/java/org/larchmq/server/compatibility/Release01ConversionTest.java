@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +38,10 @@ import org.larchmq.store.io.StoreException;
 import org.larchmq.upgrade.DirectoryUpgrade;
 import org.larchmq.upgrade.UpgradeReport;
 
-class Format1UpgradeTest {
-    private static final String KILLED = "7580d16/killed";
+/** The conversion of format 1 under crashes, full disks and corruption. */
+@Tag("slow")
+class Release01ConversionTest {
+    private static final String KILLED = "0.1/killed";
     private static final Set<String> CHANGES =
             Set.of("write", "force", "rename", "delete", "syncDirectory", "createDirectories");
 
@@ -102,7 +105,7 @@ class Format1UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"7580d16/clean", KILLED})
+    @ValueSource(strings = {"0.1/clean", KILLED})
     void logAloneSufficesAndATornTailIsIgnored(String fixture) throws Exception {
         Fixtures.unpack(fixture, data);
         Files.move(data.resolve("catalog"), data.resolve("lost"));

@@ -1,0 +1,94 @@
+package org.larchmq.server.compatibility;
+
+import static org.larchmq.server.compatibility.FixtureBroker.CENTURY;
+
+import java.io.IOException;
+import java.util.List;
+import org.larchmq.server.compatibility.RemotingClient.Received;
+
+/** RocketMQ consumer groups with committed offsets, a changed filter and a retry, and the unique keys of their messages. */
+final class ConsumerGroupFixture implements FeatureFixture {
+    private static final String END = "end";
+    /** Has a retention setting. */
+    private static final String SHIPMENTS = "shipments";
+    /** Has the default retention of three days, so only its backlog outlives the recording. */
+    private static final String INVOICES = "invoices";
+
+    @Override
+    public void prepare(FixtureBroker broker) throws IOException {
+        broker.set("topic://" + SHIPMENTS, "retention.time", CENTURY);
+        subscribe(broker, SHIPMENTS, "billing", "*");
+        subscribe(broker, SHIPMENTS, "express", "urgent");
+        subscribe(broker, INVOICES, "billing", "*");
+    }
+
+    @Override
+    public void write(FixtureBroker broker, String label) throws IOException {
+        boolean isNew = label.equals("new");
+        if (isNew) subscribe(broker, SHIPMENTS, "express", "urgent || fragile");
+        for (String topic : List.of(SHIPMENTS, INVOICES)) {
+            try (RemotingClient billing = broker.remoting(topic, "billing")) {
+                sendAll(billing, label);
+                billing.subscribe("*");
+                billing.pull();
+                if (isNew && topic.equals(INVOICES)) billing.sendBack(billing.pull());
+                billing.commit();
+            }
+        }
+    }
+
+    @Override
+    public void use(FixtureBroker broker, List<String> transcript) throws IOException {
+        for (String topic : List.of(SHIPMENTS, INVOICES)) {
+            try (RemotingClient producer = broker.remoting(topic, "billing")) {
+                for (String label : List.of("old", "new", "unseen")) sendAll(producer, label);
+                producer.send(END, "urgent");
+            }
+        }
+        transcript.add("# " + INVOICES + " has retention: "
+                + broker.items("destination retention").stream()
+                        .anyMatch(range -> range.get("destination").equals("topic://" + INVOICES)));
+        drain(broker, INVOICES, "billing", transcript);
+        drain(broker, SHIPMENTS, "express", transcript);
+        drain(broker, SHIPMENTS, "billing", transcript);
+
+        var seek = broker.call(
+                "seek",
+                "destination",
+                "topic://" + SHIPMENTS,
+                "subscription",
+                "billing@" + SHIPMENTS,
+                "to",
+                "beginning",
+                "disconnect",
+                true);
+        transcript.add("# seek to the beginning: " + seek.get("count"));
+        drain(broker, SHIPMENTS, "billing", transcript);
+
+        subscribe(broker, SHIPMENTS, "latecomer", "normal || urgent");
+        drain(broker, SHIPMENTS, "latecomer", transcript);
+    }
+
+    private static void sendAll(RemotingClient producer, String label) throws IOException {
+        for (String tag : List.of("urgent", "normal", "fragile")) producer.send(label + " " + tag, tag);
+    }
+
+    private static void subscribe(FixtureBroker broker, String topic, String group, String tags) throws IOException {
+        try (RemotingClient consumer = broker.remoting(topic, group)) {
+            consumer.subscribe(tags);
+        }
+    }
+
+    /** Pulls without a heartbeat, so the group and its filter must come from the data directory. */
+    private static void drain(FixtureBroker broker, String topic, String group, List<String> transcript)
+            throws IOException {
+        transcript.add("# group " + group + " of " + topic);
+        try (RemotingClient consumer = broker.remoting(topic, group)) {
+            for (Received next = consumer.pull(); !next.body().equals(END); next = consumer.pull()) {
+                transcript.add(next.body() + " | " + next.properties().get("UNIQ_KEY") + " | "
+                        + next.properties().get("TAGS") + " | reconsumed: " + next.reconsumeTimes());
+            }
+            consumer.commit();
+        }
+    }
+}
