@@ -25,6 +25,9 @@ public final class ExtensionRules {
     /** Under this name, what {@code createMessage()} returns has the session that it was made in. */
     public static final String SESSION = "JMS_LARCH_SESSION";
 
+    /** Where the Spring starter has stored the outbox row of a transactional message. */
+    public static final String OUTBOX = "JMS_LARCH_OUTBOX";
+
     /** The Artemis name of {@link #DELIVER_AT}. */
     public static final String ARTEMIS_DELIVER_AT = "_AMQ_SCHED_DELIVERY";
 

@@ -5,10 +5,8 @@ import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageNotReadableException;
 import jakarta.jms.MessageNotWriteableException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
-import java.util.List;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.ByteReader;
@@ -203,41 +201,48 @@ public class LarchMessage extends MessageHeaders {
         return properties;
     }
 
-    /** Writes the properties without those that the provider sets on delivery, also if they were copied here. */
+    /** Writes the properties without those of an earlier send or delivery, also if they were copied here. */
     final void encodeProperties(ByteWriter out) {
         if (properties == null && encodedProperties == null) {
             out.putShort(0);
             return;
         }
         MessageProperties all = properties();
-        if (!describesDelivery(all)) {
+        if (areAllSent(all)) {
             all.encode(out);
             return;
         }
         MessageProperties own = new MessageProperties();
         for (String name : all.names()) {
-            if (!Delivery.describes(name)) own.setByProvider(name, all.get(name));
+            if (isSent(name, all)) own.setByProvider(name, all.get(name));
         }
         own.encode(out);
     }
 
-    private static boolean describesDelivery(MessageProperties all) {
+    private static boolean areAllSent(MessageProperties all) {
         for (String name : all.names()) {
-            if (Delivery.describes(name)) return true;
+            if (!isSent(name, all)) return false;
         }
-        return false;
+        return true;
+    }
+
+    private static boolean isSent(String name, MessageProperties all) {
+        return !Delivery.describes(name) && !all.isInherited(name);
+    }
+
+    /** Returns a property as it is sent; null if it is missing or inherited from a received message. */
+    public final Object sentProperty(String name) {
+        return properties().isInherited(name) ? null : property(name);
     }
 
     /** The earliest time of delivery that the message itself asks for, in milliseconds since 1970; 0 for none. */
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
-        // a received message was due already; after a reschedule its property still has the original time
-        if (properties().isReadOnly()) return 0;
         String name = ExtensionProperties.DELIVER_AT;
-        Object value = property(name);
+        Object value = sentProperty(name);
         if (value == null) {
             name = ExtensionProperties.ARTEMIS_DELIVER_AT;
-            value = property(name);
+            value = sentProperty(name);
         }
         return value == null ? 0 : Math.max(1, ExtensionProperties.deliverAtMillis(name, value));
     }
@@ -258,8 +263,7 @@ public class LarchMessage extends MessageHeaders {
 
     @Override
     public Enumeration<?> getPropertyNames() {
-        List<String> names = new ArrayList<>(properties().names());
-        return Collections.enumeration(names);
+        return Collections.enumeration(properties().listNames());
     }
 
     @Override

@@ -3,13 +3,16 @@ package org.larchmq.jms.internal.message;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageNotWriteableException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.jms.error.ClientError;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.Values;
 
 /** The properties of one message: names, values, and whether they may be changed (specification 3.5). */
@@ -25,6 +28,8 @@ final class MessageProperties {
 
     private final Map<String, Object> values = new LinkedHashMap<>();
     private boolean readOnly;
+    /** The {@link SendInstructions} that came with a received message. They can be read, but are not sent. */
+    private List<String> inherited = List.of();
 
     Object get(String name) {
         return values.get(name);
@@ -52,6 +57,7 @@ final class MessageProperties {
 
     void clear() {
         values.clear();
+        inherited = List.of();
         readOnly = false;
     }
 
@@ -59,7 +65,8 @@ final class MessageProperties {
     void set(String name, Object value) throws JMSException {
         checkName(name);
         ExtensionProperties.check(name, value);
-        if (readOnly) throw notWriteable("properties");
+        // the Spring starter marks messages that are forwarded as they were received, too
+        if (readOnly && !name.equals(ExtensionRules.OUTBOX)) throw notWriteable("properties");
         if (!Conversions.isProperty(value)) {
             throw new MessageFormatException(
                     "property '" + name + "' cannot hold a " + value.getClass().getName(),
@@ -68,8 +75,30 @@ final class MessageProperties {
         if (values.size() >= MAX_COUNT && !values.containsKey(name)) {
             throw JmsErrors.messageFormat("a message has at most " + MAX_COUNT + " properties");
         }
+        if (SendInstructions.includes(name)) {
+            values.remove(name); // or the map would keep the earlier name object
+            setInherited(name, SendInstructions.isCopied(name, value));
+        }
         boolean isKey = value != null && name.equals(ExtensionProperties.GROUP_ID);
         values.put(name, isKey ? value.toString() : value); // a number orders like its text
+    }
+
+    private void setInherited(String name, boolean isInherited) {
+        if (isInherited == isInherited(name)) return;
+        inherited = new ArrayList<>(inherited);
+        if (isInherited) inherited.add(name);
+        else inherited.remove(name);
+    }
+
+    /** Whether the property was meant for the send of a received message, and is not sent again. */
+    boolean isInherited(String name) {
+        return inherited.contains(name);
+    }
+
+    /** Returns the names for an application, which may copy the properties to another message. */
+    List<String> listNames() {
+        for (String name : inherited) SendInstructions.listed(name, values.get(name));
+        return new ArrayList<>(values.keySet());
     }
 
     /** Sets a property of the provider, even if properties are read-only. */
@@ -118,7 +147,11 @@ final class MessageProperties {
     static MessageProperties decode(ByteReader in) {
         MessageProperties properties = new MessageProperties();
         int count = in.getUnsignedShort();
-        for (int i = 0; i < count; i++) properties.values.put(in.getShortString(), Values.read(in));
+        for (int i = 0; i < count; i++) {
+            String name = in.getShortString();
+            properties.values.put(name, Values.read(in));
+            if (SendInstructions.includes(name)) properties.setInherited(name, true);
+        }
         properties.readOnly = true;
         return properties;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.link.SendTarget;
+import org.larchmq.jms.internal.message.LarchMessage;
 import org.larchmq.jms.internal.time.Clock;
 import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.GroupId;
@@ -80,8 +81,12 @@ final class SendRouter {
 
     /** Each shard deduplicates by itself, so repeats of a message must reach the same one. Empty for none. */
     private static String deduplicationId(Message message) throws JMSException {
-        String id = text(message.getObjectProperty(DeduplicationId.PROPERTY));
-        return id.isEmpty() ? text(message.getObjectProperty(DeduplicationId.ARTEMIS_PROPERTY)) : id;
+        String id = text(sentProperty(message, DeduplicationId.PROPERTY));
+        return id.isEmpty() ? text(sentProperty(message, DeduplicationId.ARTEMIS_PROPERTY)) : id;
+    }
+
+    private static @Nullable Object sentProperty(Message message, String name) throws JMSException {
+        return message instanceof LarchMessage own ? own.sentProperty(name) : message.getObjectProperty(name);
     }
 
     private static String text(@Nullable Object value) {
