@@ -9,8 +9,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,7 @@ import org.larchmq.jms.extension.OutboxTable;
 import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.jms.extension.SpringTransactions;
 import org.larchmq.jms.extension.TransactionalProducer;
+import org.larchmq.message.ExtensionRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -36,7 +39,6 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.SessionCallback;
 import org.springframework.jms.support.JmsUtils;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Ties transactional messages to the transactions of a DataSource: enters their outbox rows, answers the broker's check-backs and
@@ -53,7 +55,7 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
     private final CachingConnectionFactory broker;
     private final String group;
     private final LarchProperties.Outbox settings;
-    private final OutboxTable table;
+    private final OutboxTables tables;
     private final LocalTransactionListener checkBack;
     private final ScheduledExecutorService scheduler;
     private volatile boolean registrationFailed;
@@ -65,8 +67,8 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
                 : dataSource;
         this.group = group;
         this.settings = settings;
-        table = new OutboxTable(settings.table());
-        checkBack = new OutboxCheckBack(table, this.dataSource, settings.retention(), Clock.systemUTC());
+        tables = new OutboxTables(this.dataSource, settings.table());
+        checkBack = new OutboxCheckBack(tables, settings.retention(), Clock.systemUTC());
         broker = new CachingConnectionFactory(client);
         broker.setSessionCacheSize(CACHED_SESSIONS);
         var threads = new CustomizableThreadFactory("larchmq-outbox-");
@@ -77,7 +79,8 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the tasks log their own failures
     public void afterPropertiesSet() {
-        if (settings.createTable()) createTableIfMissing();
+        if (settings.createTable()) tables.targets().forEach(this::createTableIfMissing);
+        scheduler.scheduleWithFixedDelay(this::identifyDatabase, 0, REGISTER_INTERVAL_SECONDS, TimeUnit.SECONDS);
         scheduler.scheduleWithFixedDelay(this::register, 0, REGISTER_INTERVAL_SECONDS, TimeUnit.SECONDS);
         scheduler.scheduleWithFixedDelay(
                 this::deleteOldRows, CLEANUP_INTERVAL_MINUTES, CLEANUP_INTERVAL_MINUTES, TimeUnit.MINUTES);
@@ -89,11 +92,14 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
         broker.destroy();
     }
 
-    /** Whether the current Spring transaction is one of the outbox's DataSource. */
-    boolean isInTransaction() {
+    DataSourceTransactions.Position position() {
+        return DataSourceTransactions.positionOf(dataSource);
+    }
+
+    /** Whether the connection of the DataSource's transaction can roll a row back. */
+    boolean isTransactionOpen() {
         try {
-            return TransactionSynchronizationManager.hasResource(dataSource)
-                    && !transactionConnection().getAutoCommit();
+            return !transactionConnection().getAutoCommit();
         } catch (SQLException e) {
             throw translated("Cannot join the transaction", e);
         }
@@ -114,10 +120,11 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
     }
 
     /** Stores the messages, and leaves their delivery to the current transaction. Call it within {@link #execute}. */
-    void send(Session session, List<Outgoing> messages) {
+    void send(Session session, List<Outgoing> messages) throws JMSException {
+        messages.get(0).message().setStringProperty(ExtensionRules.OUTBOX, locate().toString());
         HalfMessage half = producer(session).prepare(messages);
         try {
-            table.enter(transactionConnection(), half.id());
+            tables.table().enter(transactionConnection(), half.id());
         } catch (SQLException e) {
             RuntimeException failure = translated("Cannot insert into the outbox table " + settings.table(), e);
             try {
@@ -128,6 +135,22 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
             throw failure;
         }
         SpringTransactions.join(half);
+    }
+
+    private OutboxLocation locate() {
+        try {
+            return tables.locate(transactionConnection());
+        } catch (SQLException e) {
+            throw translated("Cannot locate the outbox table " + settings.table(), e);
+        }
+    }
+
+    private void identifyDatabase() {
+        try {
+            tables.identifyOnlyDatabase();
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("The outbox's database is not reachable yet", e); // until then, messages name it by its URL
+        }
     }
 
     private TransactionalProducer producer(Session session) {
@@ -156,31 +179,41 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
         if (scheduler.isShutdown()) broker.destroy(); // this attempt may have reopened the connection
     }
 
+    /** Of a routing DataSource, only the tables in use are cleaned: other targets may be read replicas. */
     void deleteOldRows() {
-        try {
-            withAutoCommit(
-                    connection -> table.forgetBefore(connection, Instant.now().minus(settings.retention())));
-        } catch (SQLException | RuntimeException e) {
-            LOG.warn("LMQ642 Cannot delete old rows from {}; retrying later: {}", settings.table(), e.toString());
+        Set<OutboxLocation> locations = new HashSet<>(tables.used());
+        if (locations.isEmpty() && !tables.isRouting())
+            locations.add(new OutboxLocation(OutboxLocation.ONLY_DATABASE, ""));
+        Instant before = Instant.now().minus(settings.retention());
+        for (OutboxLocation location : locations) {
+            try {
+                tables.runAt(location, (table, connection) -> table.forgetBefore(connection, before));
+            } catch (SQLException | RuntimeException e) {
+                LOG.warn("LMQ642 Cannot delete old rows from {}; retrying later: {}", settings.table(), e.toString());
+            }
         }
     }
 
     /** A failure does not stop the application, which may never send in a transaction. */
-    private void createTableIfMissing() {
+    private void createTableIfMissing(DataSource target) {
         try {
-            withAutoCommit(connection -> {
-                try {
-                    if (!tableExists(connection)) table.create(connection);
-                } catch (SQLException e) {
-                    if (tableExists(connection)) return; // another instance has created it
-                    throw new SQLException(
-                            e.getMessage() + ". Create it with: " + table.createStatement(connection), e);
-                }
-            });
+            tables.runOn(target, this::createIfMissing);
         } catch (SQLException | RuntimeException e) {
             LOG.warn(
                     "LMQ643 Cannot create the outbox table; transactional sends fail until it exists: {}",
                     e.getMessage());
+        }
+    }
+
+    /** Returns whether this call has created the table. */
+    private boolean createIfMissing(OutboxTable table, Connection connection) throws SQLException {
+        if (tableExists(connection)) return false;
+        try {
+            table.create(connection);
+            return true;
+        } catch (SQLException e) {
+            if (tableExists(connection)) return false; // another instance has created it
+            throw new SQLException(e.getMessage() + ". Create it with: " + table.createStatement(connection), e);
         }
     }
 
@@ -190,22 +223,6 @@ final class JdbcOutbox implements InitializingBean, DisposableBean {
                     "SELECT HALF_ID FROM " + settings.table() + " WHERE 1 = 0"); // OutboxTable validated the name
         } catch (SQLException e) {
             return false;
-        }
-    }
-
-    private interface SqlTask {
-        void run(Connection connection) throws SQLException;
-    }
-
-    private void withAutoCommit(SqlTask task) throws SQLException {
-        try (Connection connection = dataSource.getConnection()) {
-            boolean before = connection.getAutoCommit();
-            connection.setAutoCommit(true);
-            try {
-                task.run(connection);
-            } finally {
-                if (!connection.isClosed()) connection.setAutoCommit(before);
-            }
         }
     }
 }

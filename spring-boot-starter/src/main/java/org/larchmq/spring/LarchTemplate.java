@@ -6,6 +6,8 @@ import io.micrometer.jakarta9.instrument.jms.JmsPublishObservationContext;
 import io.micrometer.jakarta9.instrument.jms.JmsPublishObservationConvention;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Session;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.Outgoing;
+import org.larchmq.spring.DataSourceTransactions.Position;
 import org.springframework.jms.connection.ConnectionFactoryUtils;
 import org.springframework.jms.connection.JmsResourceHolder;
 import org.springframework.jms.core.JmsTemplate;
@@ -30,7 +33,8 @@ import org.springframework.util.Assert;
  * <ul>
  *   <li>in a transaction of the application's DataSource, the messages are delivered if, and only if, it commits;
  *   <li>otherwise, in a transacted listener or a JMS or XA transaction, they commit with the session;
- *   <li>without a transaction, the call returns when the broker has confirmed them.
+ *   <li>without a transaction, in a read-only one and after the commit, the call returns when the broker has confirmed them;
+ *   <li>in any other transaction, including one inside the DataSource's, the call throws {@link IllegalStateException}.
  * </ul>
  *
  * <p>Methods return JMS message ids, and throw Spring's {@code JmsException} or, for the outbox, {@code DataAccessException}.
@@ -39,6 +43,15 @@ import org.springframework.util.Assert;
 @NullMarked
 public class LarchTemplate {
     private static final JmsPublishObservationConvention CONVENTION = new DefaultJmsPublishObservationConvention();
+    private static final String CANNOT_JOIN =
+            "LarchTemplate cannot join the current transaction. It must be an open transaction of the primary DataSource, with"
+                    + " larchmq.outbox.enabled=true. To send regardless of its outcome, use JmsTemplate.";
+    private static final String ENCLOSED =
+            "LarchTemplate cannot join the transaction of the primary DataSource, because a transaction of another manager"
+                    + " runs inside it. Send before or after that one. To send regardless of the outcome, use JmsTemplate.";
+    private static final String UNTRACKED =
+            "LarchTemplate cannot tell whether the innermost transaction is that of the primary DataSource, because several"
+                    + " are open. Declare their transaction managers as beans.";
 
     private final JmsTemplate jms;
     private final @Nullable JdbcOutbox outbox;
@@ -85,32 +98,52 @@ public class LarchTemplate {
     /** Sends all messages or none, to any number of destinations. */
     public List<String> sendBatch(List<OutboundMessage> messages) {
         if (messages.isEmpty()) return List.of();
-        if (isWritableTransactionActive() && !isXa) {
-            if (outbox != null && outbox.isInTransaction()) {
+        if (isXa || !TransactionSynchronizationManager.isSynchronizationActive()) return sendWithTemplate(messages);
+        TransactionScope scope = TransactionScope.current();
+        boolean isActive = TransactionSynchronizationManager.isActualTransactionActive();
+        boolean isWritable = scope != null
+                ? scope.isWritable()
+                : isActive && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        if (outbox != null && isActive && (scope == null || !scope.isCommitted())) {
+            Position position = outbox.position();
+            Assert.state(position != Position.ENCLOSING, ENCLOSED);
+            Assert.state(position != Position.UNKNOWN, UNTRACKED);
+            if (position == Position.INNERMOST && isWritable && outbox.isTransactionOpen())
                 return outbox.execute(session -> publish(session, messages, outbox::send));
-            }
-            Assert.state(
-                    isJmsTransactionActive(),
-                    "LarchTemplate cannot join the current transaction. It must be an open transaction of the primary DataSource, with"
-                            + " larchmq.outbox.enabled=true. To send regardless of its outcome, use JmsTemplate.");
         }
+        JmsResourceHolder transaction = jmsTransaction();
+        if (isWritable) Assert.state(transaction != null, CANNOT_JOIN);
+        // Spring freezes the holder of a listener or a JMS transaction, but not one that JmsTemplate has bound to a scope
+        boolean joins = transaction != null && (isWritable || transaction.isFrozen());
+        return joins ? sendWithTemplate(messages) : sendAtOnce(messages);
+    }
+
+    /** Returns the thread's transacted session; null if it has none. */
+    private @Nullable JmsResourceHolder jmsTransaction() {
+        Object resource = TransactionSynchronizationManager.getResource(connectionFactory());
+        if (!(resource instanceof JmsResourceHolder holder)) return null;
+        Session session = holder.getSession();
+        try {
+            return session != null && session.getTransacted() ? holder : null;
+        } catch (JMSException e) {
+            throw JmsUtils.convertJmsAccessException(e);
+        }
+    }
+
+    private ConnectionFactory connectionFactory() {
+        return Objects.requireNonNull(jms.getConnectionFactory());
+    }
+
+    private List<String> sendWithTemplate(List<OutboundMessage> messages) {
         return Objects.requireNonNull(
                 jms.execute((Session session) -> publish(session, messages, this::sendInSession)));
     }
 
-    /** Synchronization has ended by the time an AFTER_COMMIT event listener runs. */
-    private static boolean isWritableTransactionActive() {
-        return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive()
-                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-    }
-
-    private boolean isJmsTransactionActive() {
-        Object resource =
-                TransactionSynchronizationManager.getResource(Objects.requireNonNull(jms.getConnectionFactory()));
-        Session session = resource instanceof JmsResourceHolder holder ? holder.getSession() : null;
-        try {
-            return session != null && session.getTransacted();
+    /** A transacted JmsTemplate would leave the commit to the current scope, which may never make it. */
+    private List<String> sendAtOnce(List<OutboundMessage> messages) {
+        try (Connection connection = connectionFactory().createConnection();
+                Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
+            return publish(session, messages, this::sendInSession);
         } catch (JMSException e) {
             throw JmsUtils.convertJmsAccessException(e);
         }

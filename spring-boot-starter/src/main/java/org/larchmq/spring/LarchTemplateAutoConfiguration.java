@@ -43,6 +43,11 @@ import org.springframework.util.StringUtils;
 @ConditionalOnBean(ClientFactories.class)
 public final class LarchTemplateAutoConfiguration {
     @Bean
+    static TransactionTracker larchTransactionTracker() {
+        return new TransactionTracker();
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     LarchTemplate larchTemplate(
             ConnectionFactory connectionFactory,

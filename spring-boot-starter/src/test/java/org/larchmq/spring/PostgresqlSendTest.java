@@ -20,6 +20,14 @@ class PostgresqlSendTest extends TransactionalSendTest {
     }
 
     @Test
+    void sendsOutsideAWritableJpaTransactionLeaveAtOnce() {
+        runner.withConfiguration(AutoConfigurations.of(HibernateJpaAutoConfiguration.class))
+                .withBean(PersistenceManagedTypes.class, () -> PersistenceManagedTypes.of())
+                .withPropertyValues("spring.jms.template.session.transacted=true")
+                .run(context -> assertSentAtOnce(context, context.getBean(JpaTransactionManager.class)));
+    }
+
+    @Test
     void jpaTransactionThatRollsBackSilentlySendsNothing() {
         database.pool.setMaximumPoolSize(1);
         database.jdbc.execute("CREATE TABLE ORDERS (ID INT PRIMARY KEY)");

@@ -1,29 +1,54 @@
 package org.larchmq.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.embedded.EmbeddedLarchMQ;
+import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.HalfMessage;
 import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.jms.extension.OutboxTable;
+import org.larchmq.jms.extension.Outcome;
 import org.larchmq.jms.extension.Outgoing;
+import org.larchmq.jms.extension.SpringTransactions;
 import org.larchmq.jms.extension.TransactionalProducer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.core.JmsMessagingTemplate;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -37,6 +62,9 @@ class TransactionalSendTest {
 
     final ApplicationContextRunner runner;
     private final TransactionTemplate transaction;
+
+    @SuppressWarnings("ThreadLocalUsage") // one per test
+    private final ThreadLocal<String> tenant = new ThreadLocal<>();
 
     TransactionalSendTest() {
         database = new TestDatabase(product());
@@ -93,6 +121,231 @@ class TransactionalSendTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void onlyTheInnermostTransactionOfThePrimaryDataSourceCanSend(boolean isPrimaryABean, boolean isSecondABean) {
+        database.pool.setAutoCommit(false);
+        try (TestDatabase other = new TestDatabase(product())) {
+            var second = new TransactionTemplate(new DataSourceTransactionManager(other.pool));
+            var readOnlySecond = new TransactionTemplate(second.getTransactionManager());
+            readOnlySecond.setReadOnly(true);
+            ApplicationContextRunner application = isPrimaryABean ? withManager(runner, "primary", transaction) : runner;
+            (isSecondABean ? withManager(application, "second", second) : application).run(context -> {
+                LarchTemplate larch = context.getBean(LarchTemplate.class);
+                Runnable refused = () -> assertThatIllegalStateException()
+                        .isThrownBy(() -> larch.send("q", "refused"))
+                        .withMessageContaining("LarchTemplate cannot");
+
+                transaction.executeWithoutResult(outer -> {
+                    second.executeWithoutResult(inner -> refused.run());
+                    readOnlySecond.executeWithoutResult(inner -> refused.run());
+                    other.jdbc.execute("SELECT 1"); // binds a connection that has no transaction
+                    larch.send("q", "after the inner one");
+                });
+                second.executeWithoutResult(outer -> {
+                    database.jdbc.execute("SELECT 1");
+                    refused.run();
+                });
+                second.executeWithoutResult(outer -> {
+                    transaction.executeWithoutResult(inner -> {
+                        if (isPrimaryABean || isSecondABean) larch.send("inner", "committed");
+                        else refused.run();
+                    });
+                    outer.setRollbackOnly();
+                });
+
+                assertThat(Queues.of(context).bodies("q")).containsExactly("after the inner one");
+                if (isPrimaryABean || isSecondABean)
+                    assertThat(Queues.of(context).take("inner").getBody(String.class))
+                            .isEqualTo("committed");
+            });
+        }
+    }
+
+    private static ApplicationContextRunner withManager(
+            ApplicationContextRunner runner, String name, TransactionTemplate template) {
+        return runner.withBean(name, PlatformTransactionManager.class, template::getTransactionManager);
+    }
+
+    @Test
+    void halfMessageJoinedInAnInnerTransactionFollowsItsRow() {
+        try (TestDatabase other = new TestDatabase(product())) {
+            var second = new TransactionTemplate(new DataSourceTransactionManager(other.pool));
+            runner.run(context -> {
+                var checkBack = new OutboxCheckBack(
+                        new OutboxTables(database.pool, "LARCH_OUTBOX"), Duration.ofDays(7), Clock.systemUTC());
+                try (JMSContext jms = new LarchConnectionFactory(Queues.of(context).url()).createContext()) {
+                    HalfMessage half = LarchExtensions.of(jms)
+                            .transactional("plain", checkBack)
+                            .prepare(List.of(new Outgoing(jms.createQueue("q"), jms.createTextMessage("order"))));
+                    transaction.executeWithoutResult(outer -> {
+                        assertThatNoException()
+                                .isThrownBy(() -> new OutboxTable()
+                                        .enter(DataSourceUtils.getConnection(database.pool), half.id()));
+                        second.executeWithoutResult(inner -> SpringTransactions.join(half));
+                        outer.setRollbackOnly();
+                    });
+
+                    assertThat(half.commit().state()).isEqualTo(Outcome.State.ROLLED_BACK);
+                }
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sendsOutsideAWritableTransactionLeaveAtOnce(boolean isTemplateTransacted) {
+        withManager(runner, "primary", transaction)
+                .withPropertyValues("spring.jms.template.session.transacted=" + isTemplateTransacted)
+                .run(context -> assertSentAtOnce(context, transaction.getTransactionManager()));
+    }
+
+    static void assertSentAtOnce(ApplicationContext context, PlatformTransactionManager manager) {
+        LarchTemplate larch = context.getBean(LarchTemplate.class);
+        Consumer<String> sendsAtOnce = queue -> {
+            larch.send(queue, "now");
+            assertThat(Queues.of(context).bodies(queue)).as(queue).containsExactly("now");
+        };
+        var readOnly = new TransactionTemplate(manager);
+        readOnly.setReadOnly(true);
+        readOnly.executeWithoutResult(status -> {
+            context.getBean(JmsTemplate.class).convertAndSend("other", "may bind a session to the scope");
+            sendsAtOnce.accept("readOnly");
+        });
+        var supports = new TransactionTemplate(manager);
+        supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+        supports.executeWithoutResult(status -> sendsAtOnce.accept("supports"));
+        new TransactionTemplate(manager)
+                .executeWithoutResult(status ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                sendsAtOnce.accept("afterCommit");
+                            }
+                        }));
+    }
+
+    @Test
+    void checkBackAsksTheDatabaseOfTheSendersTenant() {
+        try (TestDatabase other = new TestDatabase(product())) {
+            var routing = new AbstractRoutingDataSource() {
+                @Override
+                protected Object determineCurrentLookupKey() {
+                    return tenant.get();
+                }
+            };
+            routing.setTargetDataSources(Map.of("a", database.pool, "b", other.pool));
+            routing.setDefaultTargetDataSource(database.pool);
+            routing.afterPropertiesSet();
+
+            assertCheckBacksReachTheTenant(routing, "b", other.jdbc, "LARCH_OUTBOX");
+        }
+    }
+
+    @Test
+    void checkBackAsksTheSchemaOfTheSendersTenant() throws SQLException {
+        boolean usesCatalogs = product() == TestDatabase.Product.MARIADB;
+        String schema = "Tenant-" + UUID.randomUUID();
+        String quoted = usesCatalogs ? "`" + schema + "`" : '"' + schema + '"';
+        database.jdbc.execute("CREATE SCHEMA " + quoted);
+        String usual = database.jdbc.execute(
+                (Connection connection) -> usesCatalogs ? connection.getCatalog() : connection.getSchema());
+        var switching = new DelegatingDataSource(database.pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                String wanted = Objects.requireNonNullElse(tenant.get(), usual);
+                if (usesCatalogs) connection.setCatalog(wanted);
+                else connection.setSchema(wanted);
+                return connection;
+            }
+        };
+        try (Connection connection = database.pool.getConnection()) {
+            new OutboxTable().inSchema(connection, schema).create(connection);
+        }
+
+        assertCheckBacksReachTheTenant(switching, schema, database.jdbc, quoted + ".LARCH_OUTBOX");
+    }
+
+    /** The first application never learns how its transactions have ended, as after a crash. */
+    private void assertCheckBacksReachTheTenant(DataSource dataSource, String key, JdbcTemplate jdbc, String table) {
+        try (EmbeddedLarchMQ broker =
+                Applications.configure(EmbeddedLarchMQ.builder()).start()) {
+            ApplicationContextRunner application = Applications.runner()
+                    .withBean(DataSource.class, () -> dataSource)
+                    .withPropertyValues("larchmq.broker-url=" + broker.uri());
+            var ofTenant = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+            application.run(context -> {
+                tenant.set(key);
+                for (String body : List.of("abandoned", "committed")) {
+                    ofTenant.executeWithoutResult(status -> {
+                        context.getBean(LarchTemplate.class).send("q", body);
+                        TransactionSynchronizationManager.clearSynchronization();
+                        TransactionSynchronizationManager.initSynchronization();
+                        if (body.equals("abandoned")) status.setRollbackOnly();
+                    });
+                }
+                tenant.remove();
+                assertThat(Queues.of(context).bodies("q")).isEmpty();
+            });
+
+            application.run(context -> {
+                Callable<Integer> rows = () -> jdbc.queryForObject("SELECT COUNT(*) FROM " + table, Integer.class);
+                assertThat(Queues.of(context).take("q").getBody(String.class)).isEqualTo("committed");
+                await().atMost(Applications.WAIT).until(rows, count -> count == 2); // with the rollback marker
+                assertThat(Queues.of(context).bodies("q")).isEmpty();
+
+                jdbc.update("UPDATE " + table + " SET ENTERED_AT = '2020-01-01 00:00:00'");
+                context.getBean(JdbcOutbox.class).deleteOldRows();
+                assertThat(rows.call()).isZero();
+            });
+        }
+    }
+
+    @Test
+    void noOtherDatabaseAnswersForAnUnknownOne() {
+        var tables = new OutboxTables(database.pool, "LARCH_OUTBOX");
+
+        assertThatThrownBy(() -> tables.runAt(new OutboxLocation("elsewhere", ""), (table, connection) -> true))
+                .hasMessageContaining("cannot reach");
+    }
+
+    @Test
+    void receivedMessageCanBeForwardedInATransaction() {
+        runner.run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            larch.send(OutboundMessage.to("in", "order").property("JMS_LARCH_DEDUP_ID", "order-1"));
+            Message received = Queues.of(context).take("in");
+
+            transaction.executeWithoutResult(status -> {
+                larch.send("q", received);
+                larch.send("q", received);
+            });
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("order", "order");
+        });
+    }
+
+    record Splitter(JmsMessagingTemplate template) {
+        @JmsListener(destination = "in")
+        void split(org.springframework.messaging.Message<String> order, @Header("JMS_LARCH_DEDUP_ID") String id) {
+            for (String part : order.getPayload().split(","))
+                template.send("parts", MessageBuilder.withPayload(id + part).copyHeaders(order.getHeaders()).build());
+            template.convertAndSend("done", id);
+        }
+    }
+
+    @Test
+    void partsThatCopyTheHeadersOfAMessageAllArrive() {
+        runner.withUserConfiguration(Splitter.class).run(context -> {
+            context.getBean(LarchTemplate.class)
+                    .send(OutboundMessage.to("in", "a,b,c").property("JMS_LARCH_DEDUP_ID", "7"));
+            Queues.of(context).take("done");
+
+            assertThat(Queues.of(context).bodies("parts")).containsExactly("7a", "7b", "7c");
+        });
+    }
+
     @Test
     void missingTableFailsTheSend() {
         runner.withPropertyValues("larchmq.outbox.create-table=false").run(context -> {
@@ -108,7 +361,9 @@ class TransactionalSendTest {
     void restartedApplicationAnswersCheckBacksWithoutSending() throws Exception {
         OutboxTable table = new OutboxTable();
         var aWeekLater = new OutboxCheckBack(
-                table, database.pool, Duration.ofDays(7), Clock.offset(Clock.systemUTC(), Duration.ofDays(7)));
+                new OutboxTables(database.pool, "LARCH_OUTBOX"),
+                Duration.ofDays(7),
+                Clock.offset(Clock.systemUTC(), Duration.ofDays(7)));
         try (EmbeddedLarchMQ broker =
                 Applications.configure(EmbeddedLarchMQ.builder()).start()) {
             List<HalfMessage> halves;

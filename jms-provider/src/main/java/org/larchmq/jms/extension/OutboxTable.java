@@ -51,6 +51,24 @@ public final class OutboxTable {
         this.name = name;
     }
 
+    private OutboxTable(String quotedSchema, String name) {
+        this.name = quotedSchema + "." + name;
+    }
+
+    /**
+     * Returns the table of this name in another schema, or in another database on MySQL and MariaDB. With a schema per tenant, a
+     * check-back must read the table of the tenant that has sent the message.
+     *
+     * @param connection tells how the database quotes names
+     * @param schema     as the database spells it, without quotes
+     */
+    public OutboxTable inSchema(Connection connection, String schema) throws SQLException {
+        if (name.contains(".")) throw new IllegalStateException("the table name " + name + " already has a schema");
+        String quote = connection.getMetaData().getIdentifierQuoteString();
+        if (quote.isBlank()) return new OutboxTable(schema + "." + name);
+        return new OutboxTable(quote + schema.replace(quote, quote + quote) + quote, name);
+    }
+
     /**
      * The statement that creates the table on PostgreSQL, H2, Oracle and other databases with the standard {@code TIMESTAMP}.
      * For SQL Server, MySQL and MariaDB use {@link #createStatement(Connection)}.

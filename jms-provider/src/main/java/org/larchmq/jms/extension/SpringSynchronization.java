@@ -1,5 +1,6 @@
 package org.larchmq.jms.extension;
 
+import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
@@ -54,9 +55,17 @@ final class SpringSynchronization implements TransactionSynchronization {
             committedWithoutOutbox();
             return;
         }
-        Knowledge verified = row.readBack(half.id());
+        Knowledge verified = isInsideAnotherTransaction() ? Knowledge.UNKNOWN : row.readBack(half.id());
         if (verified == Knowledge.UNKNOWN) half.commit(true);
         else half.decide(rolledBackToSavepoint ? verified : half.reportSilentRollback(verified));
+    }
+
+    /** Then the row may belong to the enclosing transaction, whose connection sees it although it is not committed. */
+    private static boolean isInsideAnotherTransaction() {
+        return TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                        .filter(DataSource.class::isInstance)
+                        .count()
+                > 1;
     }
 
     /** A listener that denies the commit may have read a lagging replica, so its answer only postpones the decision. */

@@ -1,0 +1,76 @@
+package org.larchmq.spring;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * One transaction that {@link TransactionTracker} has seen begin. Spring keeps the resources of all open transactions in one map, but
+ * only the synchronizations of the innermost one, so this is registered as a synchronization. Confined to the transaction's thread.
+ */
+@NullMarked
+final class TransactionScope implements TransactionSynchronization, PriorityOrdered {
+    private final List<Object> resources;
+    private final boolean isReadOnly;
+    private boolean isCommitted;
+
+    /** @param resources what the transaction manager has bound to the thread for this transaction */
+    TransactionScope(List<Object> resources, boolean isReadOnly) {
+        this.resources = resources;
+        this.isReadOnly = isReadOnly;
+    }
+
+    /** Returns the innermost transaction; null if there is none, or its manager is not a bean. */
+    static @Nullable TransactionScope current() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) return null;
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof TransactionScope scope) return scope;
+        }
+        return null;
+    }
+
+    /** Returns the enclosing transaction that has bound this resource, or null. */
+    static @Nullable TransactionScope enclosingOwnerOf(Object resource) {
+        for (Object each : TransactionSynchronizationManager.getResourceMap().values()) {
+            if (each instanceof TransactionScope scope && scope.owns(resource)) return scope;
+        }
+        return null;
+    }
+
+    boolean owns(Object resource) {
+        return resources.contains(resource);
+    }
+
+    /** Whether the transaction can still commit or roll back changes. It cannot while {@code afterCommit} callbacks run. */
+    boolean isWritable() {
+        return !isReadOnly && !isCommitted;
+    }
+
+    boolean isCommitted() {
+        return isCommitted;
+    }
+
+    @Override
+    public void suspend() {
+        TransactionSynchronizationManager.bindResource(this, this);
+    }
+
+    @Override
+    public void resume() {
+        TransactionSynchronizationManager.unbindResourceIfPossible(this);
+    }
+
+    @Override
+    public void afterCommit() {
+        isCommitted = true;
+    }
+
+    /** Before the application's callbacks. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+}
