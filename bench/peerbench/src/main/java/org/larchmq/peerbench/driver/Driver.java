@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 public interface Driver {
     int BODY_BYTES = 1024;
     int BATCH_MESSAGES = 100;
+    int FAILS_EVERY = 50;
     String SELECTED_TAG = "T0";
 
     /** With {@code topic}, every consumer gets every message; otherwise they compete. */

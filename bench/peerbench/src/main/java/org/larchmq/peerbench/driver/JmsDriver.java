@@ -73,10 +73,15 @@ final class JmsDriver implements Driver {
         MessageListener adapter = new MessageListener() {
             private final byte[] body = new byte[BODY_BYTES];
             private long received;
+            private long firstDeliveries;
 
             @Override
             public void onMessage(Message message) {
                 try {
+                    if (style == Style.FAILING && !message.getJMSRedelivered() && ++firstDeliveries % FAILS_EVERY == 0) {
+                        session.recover(); // an exception would measure each client's logging
+                        return;
+                    }
                     ((BytesMessage) message).readBytes(body);
                     listener.accept(body);
                     if (transacted && ++received % BATCH_MESSAGES == 0) session.commit();

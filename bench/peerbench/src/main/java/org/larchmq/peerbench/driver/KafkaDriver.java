@@ -23,7 +23,8 @@ record KafkaDriver(String servers, Style style, boolean topic) implements Driver
     private static final byte[] SELECTED = SELECTED_TAG.getBytes(StandardCharsets.UTF_8);
 
     KafkaDriver {
-        if (List.of(Style.DELAYED, Style.HALF, Style.BATCH).contains(style)) throw new UnsupportedStyleException(style);
+        if (List.of(Style.DELAYED, Style.HALF, Style.BATCH, Style.FAILING).contains(style))
+            throw new UnsupportedStyleException(style);
     }
 
     @Override

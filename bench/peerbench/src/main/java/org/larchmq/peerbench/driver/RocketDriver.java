@@ -22,6 +22,10 @@ record RocketDriver(String nameServer, Style style, boolean topic) implements Dr
     private static final String TEMPLATE_TOPIC = "TBW102";
     private static final int ATTEMPTS = 30;
 
+    RocketDriver {
+        if (style == Style.FAILING) throw new UnsupportedStyleException(style); // it has no immediate redelivery
+    }
+
     @Override
     public void create(List<String> destinations, int partitions) throws Exception {
         DefaultMQProducer producer = start(new DefaultMQProducer());

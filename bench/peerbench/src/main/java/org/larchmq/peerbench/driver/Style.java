@@ -7,6 +7,8 @@ import org.jspecify.annotations.NullMarked;
 public enum Style {
     BLOCKING,
     ASYNC,
+    /** Asynchronous; consumers recover the first delivery of one in {@link Driver#FAILS_EVERY} messages. */
+    FAILING,
     /** Asynchronous, at a fixed rate. */
     PACED,
     /** Paced, with a delivery delay. */

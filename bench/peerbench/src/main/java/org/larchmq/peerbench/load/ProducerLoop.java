@@ -50,7 +50,7 @@ final class ProducerLoop {
                 switch (workload.style) {
                     case BLOCKING, HALF -> sendBlocking(number);
                     case TRANSACTED, BATCH -> sendInBatch(number);
-                    case ASYNC, TAGGED, ORDERED, PACED, DELAYED -> sendAsync(number, startNanos);
+                    case ASYNC, FAILING, TAGGED, ORDERED, PACED, DELAYED -> sendAsync(number, startNanos);
                 }
             }
             if (uncommitted > 0) commit();

@@ -19,7 +19,8 @@ public enum Workload {
     W11(Style.ORDERED, 2, 4),
     W12X1(Style.HALF, 1, 1),
     W12X8(Style.HALF, 8, 4),
-    W13(Style.BATCH, 1, 1);
+    W13(Style.BATCH, 1, 1),
+    W14(Style.FAILING, 2, 2);
 
     final Style style;
     final int producers;
