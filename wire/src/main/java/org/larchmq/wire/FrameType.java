@@ -47,7 +47,8 @@ public enum FrameType {
     ADMIN(0x0E),
     /**
      * requestId 4, consumerId 4, flags 1: REPLY follows when all that can be delivered now within the credit has been
-     * sent. Flag 1: the credit that is left is taken back.
+     * sent. Flag 1: the credit that is left is taken back. Flag 2, with flag 1 and since version 6: nothing more is
+     * delivered first, and no other consumer is recalled.
      */
     DRAIN(0x0F),
     /**
@@ -64,6 +65,8 @@ public enum FrameType {
     ASK(0x12),
     /** {@link ClaimGroupsFrame}. */
     CLAIM_GROUPS(0x38, 5),
+    /** {@link ReclaimFrame}; answered by REPLY. */
+    RECLAIM(0x39, 6),
     /**
      * requestId 4, consumerId 4, messages 4, bytes 4: a browser's next messages. REPLY follows them; its value is 1 at
      * the end, 0 when there may be more. The first one takes the snapshot.

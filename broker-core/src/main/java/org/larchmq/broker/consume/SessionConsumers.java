@@ -287,6 +287,17 @@ public final class SessionConsumers {
         });
     }
 
+    /** The answer to a recall may bring credit, so a recalled consumer's is revoked after that. */
+    public void revokeCredit(int requestId, int consumerId) {
+        Consumer consumer = find(consumerId);
+        if (consumer != null && consumer.isRecalled()) {
+            consumer.whenRecallEnds(waitingDrain(() -> revokeCredit(requestId, consumerId)));
+            return;
+        }
+        if (consumer != null) consumer.revokeCredit();
+        output.doneWhenDelivered(requestId);
+    }
+
     /**
      * Delivers what a consumer can have now, and then answers. What idle consumers hold unseen is asked for, and not
      * waited for; what waits for a reservation is. A consumer that is itself asked for what it holds gets nothing before it
@@ -314,6 +325,10 @@ public final class SessionConsumers {
     }
 
     private Runnable waitingDrain(Consumer consumer, boolean takesCreditBack, Runnable answer) {
+        return waitingDrain(() -> drain(consumer, takesCreditBack, answer));
+    }
+
+    private Runnable waitingDrain(Runnable retry) {
         int limit = room.limits.maxConsumersPerConnection() + MOST_DRAINS_BESIDE;
         if (waitingDrains >= limit) {
             throw new ProtocolException(
@@ -324,7 +339,7 @@ public final class SessionConsumers {
         waitingDrains++;
         return () -> {
             waitingDrains--;
-            drain(consumer, takesCreditBack, answer);
+            retry.run();
         };
     }
 

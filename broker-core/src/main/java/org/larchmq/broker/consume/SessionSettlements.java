@@ -5,6 +5,7 @@ import org.larchmq.broker.delivery.Consumer;
 import org.larchmq.broker.delivery.Followers;
 import org.larchmq.broker.delivery.Settling;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.OnReturn;
@@ -91,6 +92,18 @@ public final class SessionSettlements {
     public void seen(int consumerId, long sequence) {
         if (sequence < 0) throw ProtocolException.malformed("delivery " + sequence + " cannot be seen");
         Consumer consumer = consumers.find(consumerId);
-        if (consumer != null) consumer.handed(sequence);
+        if (consumer == null) return;
+        consumer.handed(sequence);
+        if (!room.dispatcher.tracer().isOn()) return;
+        consumer.feed().traceSeen(consumer, sequence);
+        cycle.schedule();
+    }
+
+    /** See {@link BrokerSession#reclaim}. */
+    public void reclaim(int requestId, int consumerId, long sequence) {
+        Consumer consumer = consumers.find(consumerId);
+        Answer answer = consumer == null ? Answer.Fact.NOT_RECLAIMED : consumer.feed().reclaim(consumer, sequence);
+        output.answered(requestId, answer);
+        cycle.schedule();
     }
 }

@@ -43,6 +43,7 @@ public final class Consumer implements Taker {
     private boolean isRecallable = true;
     private long leftAloneUntilMillis = Long.MIN_VALUE;
     private long lastHanded;
+    private boolean hasReclaimed;
     private final List<Runnable> afterRecall = new ArrayList<>(0);
 
     /**
@@ -189,6 +190,9 @@ public final class Consumer implements Taker {
     public void addCredit(int messages, int bytes) {
         creditMessages = Math.min(Integer.MAX_VALUE, creditMessages + messages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
+        // the client may have answered a recall before the reclaimed messages were in its buffer
+        if (hasReclaimed) mayHoldUnseen = isRecallable;
+        hasReclaimed = false;
     }
 
     public void revokeCredit() {
@@ -285,6 +289,17 @@ public final class Consumer implements Taker {
         waiting = false;
         wantsRecall = false;
         mayHoldUnseen = isRecallable;
+    }
+
+    /** It holds a delivery again, which its application has yet to get. */
+    void reclaimed(long sequence) {
+        lastHanded = Math.min(lastHanded, sequence - 1);
+        hasReclaimed = true;
+    }
+
+    /** Whether it holds as many messages as it may. */
+    boolean isFull() {
+        return held.size() >= maxHeld;
     }
 
     /** Whether it was given something since a recall found nothing unseen, and is not left alone. */

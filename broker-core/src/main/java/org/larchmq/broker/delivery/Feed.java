@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.larchmq.broker.journal.OffsetRanges;
 import org.larchmq.broker.loop.Earnings;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Interest;
 import org.larchmq.broker.state.Lane;
@@ -362,6 +363,25 @@ public final class Feed {
     public void returnsDone() {
         returnsOwed--;
         everythingAvailable();
+    }
+
+    /** Gives a consumer a message that it has released again, ahead of its prefetch; see {@link Reclaims}. */
+    public Answer reclaim(Consumer consumer, long sequence) {
+        return new Reclaims(this, dispatcher).reclaim(consumer, sequence);
+    }
+
+    /** Whether nothing may be delivered for now. */
+    boolean isHalted() {
+        return returnsOwed > 0 || handOver.halt().isOn() || dispatcher.pauses().holdsBack(this);
+    }
+
+    /** Records in the trace that the application gets a delivery. */
+    public void traceSeen(Consumer consumer, long sequence) {
+        HeldMessages held = consumer.held();
+        if (!held.isHeld(sequence)) return;
+        dispatcher
+                .tracer()
+                .seen(subscription, held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
     }
 
     /** An application has seen a message that was held, and it becomes ready again; see {@link #makeReady}. */

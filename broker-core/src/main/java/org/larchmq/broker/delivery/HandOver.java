@@ -8,6 +8,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.Traffic;
+import org.larchmq.broker.trace.Tracer;
 import org.larchmq.message.DeliveryDetails;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.Trail;
@@ -193,13 +194,14 @@ final class HandOver {
         int creditBytes = message.creditBytes();
         int keyHash = consumer.isUntracked() ? 0 : message.keyHash();
         Trail trail = dispatcher.trailOf(subscription);
-        if (dispatcher.tracer().isOn()) traceDelivery(consumer, offset, inMemory, count, trail);
+        if (traceDelivery(consumer, offset, inMemory, count, trail)
+                && (consumer.isUntracked() || !consumer.link().askToReportNextDelivery()))
+            dispatcher.tracer().seen(subscription, priority, offset, inMemory);
         if (consumer.wantsDetails()) sendWithDetails(consumer, offset, count, trail);
         else consumer.link().deliver(consumer.id(), held.nextSequence(), count, message.ref(), trail);
         consumer.useCredit(creditBytes);
         consumer.served();
-        subscription.destination().count(Traffic.Event.OUT, 1);
-        if (count > 1) subscription.destination().count(Traffic.Event.REDELIVERED, 1);
+        countDelivery(count);
         if (consumer.isUntracked()) {
             held.skip();
             dispatcher
@@ -212,17 +214,25 @@ final class HandOver {
         }
     }
 
-    private void traceDelivery(Consumer consumer, long offset, boolean inMemory, int count, Trail trail) {
-        dispatcher
-                .tracer()
-                .delivered(
-                        subscription,
-                        offset,
-                        inMemory,
-                        dispatcher.forwarder().origin(trail),
-                        message.ref(),
-                        consumer.describe(),
-                        count);
+    /** Like {@link #send}, for a message that the client still has as an earlier delivery. That takes no credit. */
+    void sendAgain(Consumer consumer, long sequence, int priority, long offset, boolean inMemory, int count) {
+        traceDelivery(consumer, offset, inMemory, count, dispatcher.trailOf(subscription));
+        countDelivery(count);
+        consumer.held().holdAgain(sequence, offset, priority, inMemory);
+        consumer.reclaimed(sequence);
+    }
+
+    private void countDelivery(int count) {
+        subscription.destination().count(Traffic.Event.OUT, 1);
+        if (count > 1) subscription.destination().count(Traffic.Event.REDELIVERED, 1);
+    }
+
+    /** Returns whether the message is traced. */
+    private boolean traceDelivery(Consumer consumer, long offset, boolean inMemory, int count, Trail trail) {
+        Tracer tracer = dispatcher.tracer();
+        if (!tracer.isOn()) return false;
+        Destination sentTo = dispatcher.forwarder().origin(trail);
+        return tracer.sent(subscription, offset, inMemory, sentTo, message.ref(), consumer.describe(), count);
     }
 
     private void sendWithDetails(Consumer consumer, long offset, int count, Trail trail) {

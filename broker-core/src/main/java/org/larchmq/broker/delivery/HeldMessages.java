@@ -1,6 +1,7 @@
 package org.larchmq.broker.delivery;
 
 import java.util.TreeMap;
+import org.larchmq.broker.order.Place;
 
 /**
  * What a consumer holds, by delivery sequence 1, 2, 3 …: a growing ring of primitive arrays, since there is one entry per
@@ -19,6 +20,8 @@ final class HeldMessages {
     private int[] keyHash = new int[SMALLEST];
     /** Held messages with sequences below {@link #first}, where the ring begins. */
     private final TreeMap<Long, Straggler> stragglers = new TreeMap<>();
+
+    private final ReleasedDeliveries released = new ReleasedDeliveries();
 
     private long first = 1;
     private long next = 1;
@@ -101,6 +104,39 @@ final class HeldMessages {
         queueOffset[index(sequence)] = GONE;
         while (first < next && queueOffset[index(first)] == GONE) first++;
         if (queueOffset.length > KEPT && next - first < queueOffset.length / 8) resize(queueOffset.length / 4);
+    }
+
+    /** Like {@link #remove}, for a message that the application has seen and that may be redelivered. */
+    void release(long sequence) {
+        released.add(sequence, Place.of(priority(sequence), queueOffset(sequence), inMemory(sequence)));
+        remove(sequence);
+    }
+
+    /** Whether a message is held under any sequence. Visits all of them. @param place see {@link Place} */
+    boolean holds(long place) {
+        for (long sequence = firstSequence(); sequence < next; sequence = after(sequence)) {
+            if (isHeld(sequence) && Place.of(priority(sequence), queueOffset(sequence), inMemory(sequence)) == place)
+                return true;
+        }
+        return false;
+    }
+
+    ReleasedDeliveries released() {
+        return released;
+    }
+
+    /** Holds a message without a key again under the sequence with which it was released. */
+    void holdAgain(long sequence, long offset, int priority, boolean inMemory) {
+        byte lane = (byte) (inMemory ? priority | IN_MEMORY : priority);
+        held++;
+        if (sequence < first) {
+            stragglers.put(sequence, new Straggler(offset, lane, 0));
+            return;
+        }
+        int index = index(sequence);
+        queueOffset[index] = offset;
+        where[index] = lane;
+        keyHash[index] = 0;
     }
 
     /** For tests: what there is room for without growing. */

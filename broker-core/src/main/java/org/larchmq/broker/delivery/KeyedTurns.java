@@ -163,6 +163,11 @@ final class KeyedTurns implements KeyOrder.Turns {
         return taken;
     }
 
+    /** Whether the loaded message belongs to a message group, or to an implicit one. */
+    boolean isLoadedGrouped() {
+        return messageHash() != 0;
+    }
+
     /** The key of the loaded message; 0 for none. */
     private int loadedHash() {
         int hash = messageHash();

@@ -114,7 +114,7 @@ public final class Redeliveries {
             long offset = held.queueOffset(sequence);
             traceReturn(subscription, priority, offset, false, FAILED);
             makeReadyAfter(delay, subscription, priority, offset, false);
-            held.remove(sequence);
+            held.release(sequence);
         }
     }
 
@@ -193,7 +193,7 @@ public final class Redeliveries {
         boolean inMemory = held.inMemory(sequence);
         WaitingMessage message = new WaitingMessage(consumer.feed().subscription(), priority, offset, inMemory);
         attemptFailed(message, new Attempt(consumer.describe(), said));
-        held.remove(sequence);
+        held.release(sequence);
     }
 
     /** An application has seen a message, and did not settle it. */
@@ -420,7 +420,7 @@ public final class Redeliveries {
         long offset = held.queueOffset(sequence);
         boolean inMemory = held.inMemory(sequence);
         held.remove(sequence);
-        traceReturn(consumer.feed().subscription(), priority, offset, inMemory, "not counted as an attempt");
+        dispatcher.tracer().returnedWithoutAttempt(consumer.feed().subscription(), priority, offset, inMemory);
         consumer.feed().makeReady(priority, offset, inMemory, readyAtMillis);
     }
 

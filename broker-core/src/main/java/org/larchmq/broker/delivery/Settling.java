@@ -147,7 +147,8 @@ public final class Settling {
                     feed.heldKeys()
                             .settled(held.priority(sequence), held.queueOffset(sequence), held.inMemory(sequence));
                 }
-                held.remove(sequence);
+                if (areSettled) held.remove(sequence);
+                else held.release(sequence);
             }
             feed.subscription().destination().count(Traffic.Event.ACKNOWLEDGED, heldBefore - held.size());
             if (wasFull && release.consumer.canTake()) feed.consumerReady();

@@ -212,6 +212,18 @@ public final class OpenSession implements BrokerSession {
     }
 
     @Override
+    public void revokeCredit(int requestId, int consumerId) {
+        begin();
+        consumers.revokeCredit(requestId, consumerId);
+    }
+
+    @Override
+    public void reclaim(int requestId, int consumerId, long sequence) {
+        begin();
+        settlements.reclaim(requestId, consumerId, sequence);
+    }
+
+    @Override
     public void openBrowser(int requestId, int browserId, ConsumerRequest.Source source) {
         long before = begin();
         consumers.openBrowser(requestId, browserId, source);

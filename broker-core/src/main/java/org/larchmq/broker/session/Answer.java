@@ -25,8 +25,15 @@ public sealed interface Answer {
         /** Nothing of the transaction has happened, and nothing will, whatever still arrives. */
         NOT_COMMITTED,
         /** The broker does not remember the transaction. */
-        FORGOTTEN
+        FORGOTTEN,
+        /** The requeued message is not this consumer's next one, or it holds no message that could overtake it. */
+        NOT_RECLAIMED,
+        /** The requeued message needs a normal delivery, which the consumer's prefetched messages would overtake. */
+        RETURN_PREFETCH
     }
+
+    /** The consumer holds a requeued message again, under its earlier delivery sequence. */
+    record Reclaimed(int deliveryCount) implements Answer {}
 
     /** The request was not done, and has changed nothing but what its verb says. */
     record Refused(ErrorCode code, String why) implements Answer {

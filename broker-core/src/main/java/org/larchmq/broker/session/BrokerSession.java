@@ -121,6 +121,15 @@ public interface BrokerSession {
     /** Answers when everything that a consumer can have now was delivered; its credit may be taken back then. */
     void drain(int requestId, int consumerId, boolean takesCreditBack);
 
+    /** Takes a consumer's credit back without delivering more first. The answer follows all earlier deliveries. */
+    void revokeCredit(int requestId, int consumerId);
+
+    /**
+     * Gives a consumer a requeued message again under its earlier delivery sequence, so that it precedes the prefetched ones. The
+     * client still has the message; nothing is sent but the answer. Revoke the credit before the message is requeued.
+     */
+    void reclaim(int requestId, int consumerId, long sequence);
+
     /** Opens a browser, which looks at a queue and takes nothing. */
     void openBrowser(int requestId, int browserId, ConsumerRequest.Source source);
 

@@ -32,6 +32,14 @@ public interface SessionOutput {
         deliver(consumerId, sequence, count, message, trail);
     }
 
+    /**
+     * Asks the client to call {@link BrokerSession#seen} when its application gets the message that is delivered next. Returns false if
+     * the protocol cannot tell that from prefetching.
+     */
+    default boolean askToReportNextDelivery() {
+        return false;
+    }
+
     /** A message that was sent is the broker's now. */
     void confirmed(long sendSequence);
 

@@ -24,6 +24,8 @@ final class TracedMessage {
     long[] keyHashes = NO_KEYS;
     String traceparent = "";
     String consumer = "";
+    /** The delivery count while the message may be only prefetched; 0 once its delivery is recorded. */
+    int unrecordedAttempt;
 
     TracedMessage(Destination destination, ByteBuffer message, int at, MessageKeys keys) {
         this.destination = destination;

@@ -3,6 +3,7 @@ package org.larchmq.broker.trace;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.Journal;
@@ -89,6 +90,8 @@ public final class Tracer {
         if (!mayTrace(subscription) || subscription.isGone()) return;
         Position position = new Position(subscription, priority, queueOffset, inMemory);
         TracedMessage delivered = inFlight.remove(position);
+        if (delivered != null && (type == Type.ACKNOWLEDGED || type == Type.RETURNED))
+            publishDelivery(subscription, delivered);
         publish(
                 type,
                 delivered != null ? delivered : read(position),
@@ -107,7 +110,11 @@ public final class Tracer {
                 detail);
     }
 
-    public void delivered(
+    /**
+     * Notes that a message is sent to a consumer, and returns whether it is traced. The delivery becomes an event once the
+     * application is known to have it: with {@link #seen}, or when the message is acknowledged or fails.
+     */
+    public boolean sent(
             Subscription subscription,
             long queueOffset,
             boolean inMemory,
@@ -115,18 +122,43 @@ public final class Tracer {
             MessageRef message,
             String consumer,
             int deliveryCount) {
-        if (!mayTrace(subscription)) return;
+        if (!mayTrace(subscription)) return false;
         TracedMessage traced =
                 new TracedMessage(ownerOf(subscription.destination(), sentTo), message.buffer(), message.at(), keys);
         traced.consumer = consumer;
-        if (inFlight.size() == MAX_IN_FLIGHT)
-            inFlight.remove(inFlight.keySet().iterator().next());
+        traced.unrecordedAttempt = deliveryCount;
+        if (inFlight.size() == MAX_IN_FLIGHT) {
+            Position oldest = inFlight.keySet().iterator().next();
+            publishDelivery(oldest.subscription, Objects.requireNonNull(inFlight.remove(oldest)));
+        }
         inFlight.put(new Position(subscription, message.priority(), queueOffset, inMemory), traced);
+        return isTraced(traced.destination);
+    }
+
+    /** Records the delivery of a message that was {@link #sent}. */
+    public void seen(Subscription subscription, int priority, long queueOffset, boolean inMemory) {
+        TracedMessage sent = inFlight.get(new Position(subscription, priority, queueOffset, inMemory));
+        if (sent != null) publishDelivery(subscription, sent);
+    }
+
+    /** Records a requeue that is no failure. A message that was only prefetched leaves no event. */
+    public void returnedWithoutAttempt(Subscription subscription, int priority, long queueOffset, boolean inMemory) {
+        if (!mayTrace(subscription)) return;
+        Position position = new Position(subscription, priority, queueOffset, inMemory);
+        TracedMessage sent = inFlight.get(position);
+        if (sent != null && sent.unrecordedAttempt > 0) inFlight.remove(position);
+        else record(Type.RETURNED, subscription, priority, queueOffset, inMemory, "not counted as an attempt");
+    }
+
+    private void publishDelivery(Subscription subscription, TracedMessage message) {
+        int attempt = message.unrecordedAttempt;
+        if (attempt == 0) return;
+        message.unrecordedAttempt = 0;
         publish(
                 Type.DELIVERED,
-                traced,
+                message,
                 subscription.terms().name(),
-                deliveryCount == 1 ? "attempt 1" : "attempt " + deliveryCount);
+                attempt == 1 ? "attempt 1" : "attempt " + attempt);
     }
 
     private void publish(Type type, @Nullable TracedMessage message, String subscription, String detail) {

@@ -44,6 +44,16 @@ abstract class PartialSession implements BrokerSession {
     }
 
     @Override
+    public void revokeCredit(int requestId, int consumerId) {
+        throw unsupported("revokeCredit");
+    }
+
+    @Override
+    public void reclaim(int requestId, int consumerId, long sequence) {
+        throw unsupported("reclaim");
+    }
+
+    @Override
     public String followRoutes() {
         throw unsupported("followRoutes");
     }

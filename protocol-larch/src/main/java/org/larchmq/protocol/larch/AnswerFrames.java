@@ -7,6 +7,7 @@ import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.Reply;
 import org.larchmq.wire.Frames.TransactionOutcome;
+import org.larchmq.wire.ReclaimFrame;
 import org.larchmq.wire.RouteFrames;
 import org.larchmq.wire.XaFrames;
 
@@ -32,6 +33,7 @@ final class AnswerFrames {
         if (answer instanceof Answer.Opened opened)
             return ok(requestId, RouteFrames.openedValue(opened.destination(), opened.isUnordered()), opened.name());
         if (answer instanceof Answer.Subscribed open) return ok(requestId, valueOf(open.fact()), open.resumeToken());
+        if (answer instanceof Answer.Reclaimed again) return ok(requestId, again.deliveryCount(), "");
         if (answer instanceof Answer.Report report) return ok(requestId, report.isLast() ? 0 : 1, report.lines());
         if (answer instanceof Answer.PreparedParts left)
             return ok(requestId, CrossShardFrame.replyValue(left.parts()), "");
@@ -64,6 +66,8 @@ final class AnswerFrames {
             case COMMITTED -> TransactionOutcome.COMMITTED;
             case NOT_COMMITTED -> TransactionOutcome.NOT_COMMITTED;
             case FORGOTTEN -> TransactionOutcome.FORGOTTEN;
+            case NOT_RECLAIMED -> ReclaimFrame.NOT_RECLAIMED;
+            case RETURN_PREFETCH -> ReclaimFrame.RETURN_PREFETCH;
         };
     }
 }

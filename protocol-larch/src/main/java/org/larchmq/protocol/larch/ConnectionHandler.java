@@ -267,7 +267,9 @@ final class ConnectionHandler extends LastHandler implements ClientConnection {
     ConnectionLink newLink(BrokerDoor door) {
         Runnable drained = () -> endpoint.afterOthersOnShard(shardSide::drained);
         var told = new ConnectionLink.Told(door::touched, shardSide::writableAgain, drained);
-        return new ConnectionLink(context.channel(), endpoint.memory(), door.bodies(), endpoint.paces(), told);
+        var made = new ConnectionLink(context.channel(), endpoint.memory(), door.bodies(), endpoint.paces(), told);
+        made.speaks(this::protocolVersion);
+        return made;
     }
 
     ShardSide shardSide() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
@@ -20,6 +21,7 @@ import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.routing.Routes;
 import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
+import org.larchmq.wire.Protocol;
 
 /**
  * Collects what goes to one client and sends it in one write per cycle. Consecutive deliveries to a consumer share a
@@ -38,6 +40,8 @@ final class ConnectionLink implements SessionOutput {
     private static final long PAUSE_MILLIS = 2;
     /** What a frame that waits behind a large message counts as. */
     private static final int BEHIND_LARGE_BYTES = 64;
+
+    private static final int REPORT_SEEN_VERSION = 6;
 
     private final Channel channel;
     private final ConnectionMemory memory;
@@ -65,6 +69,7 @@ final class ConnectionLink implements SessionOutput {
 
     private Consumer<ErrorCode> refusalCounter = code -> {};
     private IntConsumer notDelivered = consumerId -> {};
+    private IntSupplier protocolVersion = () -> Protocol.LOWEST_VERSION;
     private long receiptFrom;
     private int receiptCount;
     private int sendWindowBytes = -1; // what was said last
@@ -86,6 +91,11 @@ final class ConnectionLink implements SessionOutput {
         this.pace = new DeliveryPace(paces, this::releaseHeld);
         this.out = new FrameBuffer(channel.alloc());
         this.deliveries = new DeliverFrames(out);
+    }
+
+    /** @param negotiated the version that the client speaks */
+    void speaks(IntSupplier negotiated) {
+        protocolVersion = negotiated;
     }
 
     void onRefusal(Consumer<ErrorCode> counter) {
@@ -172,6 +182,13 @@ final class ConnectionLink implements SessionOutput {
         hasDelivered = true;
         if (message.isLarge()) deliverLarge(consumerId, sequence, count, message, trail, details);
         else deliveries.add(consumerId, sequence, count, message, trail, details);
+    }
+
+    /** An older client reports a delivery when it settles it, at the latest. */
+    @Override
+    public boolean askToReportNextDelivery() {
+        if (protocolVersion.getAsInt() >= REPORT_SEEN_VERSION) deliveries.reportNext();
+        return true;
     }
 
     /** Sends the head; the body follows as the client takes it, and nothing else is delivered meanwhile. */

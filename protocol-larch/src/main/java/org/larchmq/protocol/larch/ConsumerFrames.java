@@ -7,9 +7,13 @@ import org.larchmq.wire.ClaimGroupsFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Frames.CreateConsumer;
+import org.larchmq.wire.ReclaimFrame;
 
-/** CREATE_CONSUMER, CLOSE_CONSUMER, CREDIT, ASK, DRAIN, BROWSE and UNSUBSCRIBE. Shard thread only. */
+/** CREATE_CONSUMER, CLOSE_CONSUMER, CREDIT, ASK, DRAIN, RECLAIM, BROWSE and UNSUBSCRIBE. Shard thread only. */
 final class ConsumerFrames implements FrameFamily {
+    private static final int REVOKE = 1;
+    private static final int REVOKE_AT_ONCE = REVOKE | 2;
+
     @Override
     public void read(LarchSession session, FrameType type, ByteReader in) {
         BrokerSession broker = session.broker();
@@ -38,9 +42,14 @@ final class ConsumerFrames implements FrameFamily {
             case DRAIN -> {
                 int requestId = in.getInt();
                 int consumerId = in.getInt();
-                boolean takesCreditBack = (in.getByte() & 1) != 0;
+                int flags = in.getByte();
                 in.end();
-                broker.drain(requestId, consumerId, takesCreditBack);
+                if ((flags & REVOKE_AT_ONCE) == REVOKE_AT_ONCE) broker.revokeCredit(requestId, consumerId);
+                else broker.drain(requestId, consumerId, (flags & REVOKE) != 0);
+            }
+            case RECLAIM -> {
+                ReclaimFrame reclaim = ReclaimFrame.decode(in);
+                broker.reclaim(reclaim.requestId(), reclaim.consumerId(), reclaim.sequence());
             }
             case BROWSE -> {
                 int requestId = in.getInt();

@@ -24,6 +24,7 @@ final class DeliverFrames {
     private long openNextSequence;
     private int openCountAt;
     private int openCount;
+    private boolean isNextReported;
 
     DeliverFrames(FrameBuffer out) {
         this.out = out;
@@ -71,8 +72,15 @@ final class DeliverFrames {
         if (details != null) out.putEncoded(details::encode);
     }
 
-    private static int flags(int deliveryCount, boolean hasTrail, boolean hasDetails) {
+    /** Sets {@link DeliverFrame#REPORT_SEEN} on the next message. */
+    void reportNext() {
+        isNextReported = true;
+    }
+
+    private int flags(int deliveryCount, boolean hasTrail, boolean hasDetails) {
         int besides = (hasTrail ? DeliverFrame.TRAIL : 0) | (hasDetails ? DeliverFrame.DETAILS : 0);
+        if (isNextReported) besides |= DeliverFrame.REPORT_SEEN;
+        isNextReported = false;
         return (deliveryCount > 1 ? DeliverFrame.REDELIVERED : 0) | besides;
     }
 

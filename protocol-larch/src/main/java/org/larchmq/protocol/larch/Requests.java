@@ -61,6 +61,7 @@ final class Requests {
             case CREDIT,
                     ASK,
                     CLAIM_GROUPS,
+                    RECLAIM,
                     DRAIN,
                     CREATE_CONSUMER,
                     CLOSE_CONSUMER,

@@ -72,7 +72,7 @@ final class HostileFrames {
                 frame(
                         FrameType.DRAIN,
                         out,
-                        o -> o.putInt(id()).putInt(consumer()).putByte(random.nextInt(2)));
+                        o -> o.putInt(id()).putInt(consumer()).putByte(random.nextInt(4)));
             case ROLLBACK -> frame(FrameType.ROLLBACK, out, o -> o.putInt(id()).putLong(transaction()));
             case DELETE ->
                 frame(FrameType.DELETE_DESTINATION, out, o -> o.putInt(id()).putInt(handle()));

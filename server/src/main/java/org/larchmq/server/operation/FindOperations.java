@@ -41,7 +41,7 @@ public final class FindOperations {
             int omittedSubscriptions,
             MessageView message) {}
 
-    /** See {@link TraceEvent}. */
+    /** See {@link TraceEvent}. The count is above 1 where repeated deliveries and returns are folded. */
     public record EventView(
             Instant time,
             String event,
@@ -50,7 +50,8 @@ public final class FindOperations {
             String subscription,
             String consumer,
             String detail,
-            String traceparent) {}
+            String traceparent,
+            int count) {}
 
     /**
      * One page of events, oldest first.
@@ -98,10 +99,11 @@ public final class FindOperations {
         Scan.Source<TraceEvent> source = (after, limit) ->
                 call.services().node().ask(shard -> shard.trace(new FindQuery(call.get(ID), scope, after, limit)));
         Page<TraceEvent> page = Scan.page(source, call.after(), call.limit());
-        List<EventView> events = page.items().stream()
+        List<TraceEvent> inOrder = page.items().stream()
                 .sorted(Comparator.comparingLong(TraceEvent::timeMillis))
-                .map(FindOperations::view)
                 .toList();
+        List<EventView> events =
+                TimelineFolding.fold(inOrder).stream().map(FindOperations::view).toList();
         long dropped = call.read(shard -> shard.droppedTraceEvents());
         return new Timeline(
                 events,
@@ -154,7 +156,8 @@ public final class FindOperations {
                 new MessageReader(found.message()).view());
     }
 
-    private static EventView view(TraceEvent event) {
+    private static EventView view(TimelineFolding.Entry entry) {
+        TraceEvent event = entry.event();
         return new EventView(
                 Instant.ofEpochMilli(event.timeMillis()),
                 event.type().text(),
@@ -162,7 +165,8 @@ public final class FindOperations {
                 Views.address(event.kind().isTopic(), event.destination()),
                 event.subscription(),
                 event.consumer(),
-                event.detail(),
-                event.traceparent());
+                entry.detail(),
+                event.traceparent(),
+                entry.count());
     }
 }

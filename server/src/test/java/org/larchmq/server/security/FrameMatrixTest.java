@@ -28,6 +28,7 @@ import org.larchmq.wire.CrossShardFrame;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.HalfFrames;
+import org.larchmq.wire.ReclaimFrame;
 import org.larchmq.wire.RouteFrames;
 import org.larchmq.wire.XaFrames;
 
@@ -172,6 +173,7 @@ class FrameMatrixTest {
                 NOTHING,
                 take.andThen(s -> s.peer.write(
                         FrameType.CLAIM_GROUPS, out -> out.putInt(ID).putInt(0).putByte(0))));
+        row(FrameType.RECLAIM, "", "consume", NOTHING, take.andThen(s -> s.peer.write(new ReclaimFrame(ID, ID, 1)::encode)));
         row(
                 FrameType.DRAIN,
                 "",

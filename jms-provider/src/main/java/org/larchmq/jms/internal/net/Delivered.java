@@ -17,6 +17,7 @@ public final class Delivered {
     private final int size;
     private final long sequence;
     private final boolean redelivered;
+    private final boolean isTraced;
     private final int deliveryCount;
     private final Trail trail;
     private final DeliveryDetails details;
@@ -32,6 +33,7 @@ public final class Delivered {
         this.arrivedNanos = arrivedNanos;
         int flags = in.getUnsignedByte();
         redelivered = (flags & DeliverFrame.REDELIVERED) != 0;
+        isTraced = (flags & DeliverFrame.REPORT_SEEN) != 0;
         deliveryCount = in.getUnsignedShort();
         size = in.getSize();
         at = in.position();
@@ -41,13 +43,14 @@ public final class Delivered {
         details = (flags & DeliverFrame.DETAILS) == 0 ? null : DeliveryDetails.decode(in);
     }
 
-    private Delivered(Delivered earlier) {
+    private Delivered(Delivered earlier, int deliveryCount) {
         frame = earlier.frame;
         at = earlier.at;
         size = earlier.size;
         sequence = earlier.sequence;
         redelivered = true;
-        deliveryCount = earlier.deliveryCount + 1;
+        isTraced = earlier.isTraced;
+        this.deliveryCount = deliveryCount;
         trail = earlier.trail;
         details = earlier.details;
         arrivedNanos = earlier.arrivedNanos;
@@ -55,7 +58,17 @@ public final class Delivered {
 
     /** Returns the next attempt of a message that the broker does not track. */
     public Delivered again() {
-        return new Delivered(this);
+        return again(deliveryCount + 1);
+    }
+
+    /** Returns another attempt of this message, under the same delivery sequence. */
+    public Delivered again(int newDeliveryCount) {
+        return new Delivered(this, newDeliveryCount);
+    }
+
+    /** Whether the broker wants to know when the application gets the message. */
+    public boolean isTraced() {
+        return isTraced;
     }
 
     /** Holds the encoded message: {@link #size} bytes from {@link #at}. */

@@ -328,6 +328,11 @@ public final class Outbound {
         }
     }
 
+    /** Leaves the writing to the flusher, which gathers a dense stream of frames. */
+    public void flushInBackground() {
+        flusher.writeSoon();
+    }
+
     /** Writes frames that no thread waits for if they are many or little is under way; otherwise the flusher does. */
     public void flushSoon() {
         boolean self;

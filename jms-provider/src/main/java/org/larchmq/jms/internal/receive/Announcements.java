@@ -7,7 +7,7 @@ import org.larchmq.wire.FrameType;
 
 /**
  * Tells the broker, before the application gets a message, that it is about to get it. So the attempt counts even if
- * the application never returns. Guarded by the inbox's lock.
+ * the application never returns. A traced message is reported too, but the application does not wait for that. Guarded by the inbox's lock.
  */
 final class Announcements {
     private final Binding binding;
@@ -18,15 +18,18 @@ final class Announcements {
     }
 
     void announce(ConsumerInbox consumer, Delivered message) {
-        if (!consumer.isToAnnounce(message)) return;
-        unflushed = binding.transport();
+        boolean countsAttempt = consumer.isToAnnounce(message);
+        if (!countsAttempt && !message.isTraced()) return;
+        Transport to = binding.transport();
         int id = consumer.id();
         long sequence = message.sequence();
-        unflushed.outbound().appendWithoutWaiting(out -> {
+        to.outbound().appendWithoutWaiting(out -> {
             int mark = FrameType.SEEN.begin(out);
             out.putInt(id).putLong(sequence);
             FrameType.end(out, mark);
         });
+        if (countsAttempt) unflushed = to;
+        else to.outbound().flushInBackground();
     }
 
     /** Returns once the transport that must be flushed before the application gets the message; null for none. */

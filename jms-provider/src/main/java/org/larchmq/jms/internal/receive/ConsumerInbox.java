@@ -2,6 +2,7 @@ package org.larchmq.jms.internal.receive;
 
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
+import java.util.List;
 import java.util.Set;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.message.ReturnNotes;
@@ -18,7 +19,7 @@ import org.larchmq.message.GroupId;
  * | a message is | after                                           | next                                              |
  * | buffered     | its delivery                                    | handed over; dropped (given back)                 |
  * | current      | handed to a listener, or held by a receiveBody  | settled; delivered; buffered, when put back       |
- * | delivered    | handed over, to be acknowledged or committed    | acknowledged by that; given back                  |
+ * | delivered    | handed over, to be acknowledged or committed    | acknowledged by that; given back; see Requeue     |
  * | settled      | consumed in an automatic mode                   | acknowledged with the next flush                  |
  * | unreadable   | this client cannot read it                      | given back with the next flush, as after an attempt |
  * | outlived     | it expired while it waited here                 | given back with the next flush, unseen            |
@@ -39,6 +40,7 @@ public final class ConsumerInbox implements ReturnNotes {
     private final MessageBuffer buffer = new MessageBuffer();
     private final AckRanges delivered = new AckRanges();
     private final SeenKeys keys = new SeenKeys();
+    private final SeenMessages seen;
     private boolean isTrackingAdvised;
     private final Notes notes = new Notes(delivered);
     private final AckRanges settled = new AckRanges();
@@ -79,6 +81,7 @@ public final class ConsumerInbox implements ReturnNotes {
         this.tracked = tracked;
         this.lent = lent;
         this.credit = credit;
+        seen = newSeenMessages();
     }
 
     /** Makes an inbox in another session for messages of this consumer. Credit and end of the consumer stay here. */
@@ -242,6 +245,7 @@ public final class ConsumerInbox implements ReturnNotes {
     void withdrawCurrent() {
         if (current == null) return;
         delivered.removeLast(current.sequence());
+        seen.removeLast(current);
         putBackCurrent();
     }
 
@@ -252,10 +256,21 @@ public final class ConsumerInbox implements ReturnNotes {
         current = null;
     }
 
+    /** Whether the broker sends this inbox messages ahead, and waits for their acknowledgements. */
+    boolean isPrefetching() {
+        return tracked && !lent && !isOnDemand() && !closed && !retired && failure == null;
+    }
+
+    /** Makes reclaimed messages the next ones. All that the application has seen since the first of them is settled or requeued. */
+    void putInFront(List<Delivered> reclaimed) {
+        if (reclaimed.isEmpty()) return;
+        for (int i = reclaimed.size() - 1; i >= 0; i--) buffer.putBack(reclaimed.get(i));
+        lastSeen = reclaimed.get(0).sequence() - 1;
+    }
+
     /** Marks the current message to be given back with its followers. Returns false when that is not possible. */
     boolean failCurrent() {
-        boolean hasStream = tracked && !lent && !isOnDemand() && !closed && failure == null;
-        if (current == null || !hasStream || !notes.isEmpty() || !failed.add(current)) return false;
+        if (current == null || !isPrefetching() || !notes.isEmpty() || !failed.add(current)) return false;
         current = null;
         return true;
     }
@@ -271,7 +286,12 @@ public final class ConsumerInbox implements ReturnNotes {
      * that they can be given back.
      */
     AckRanges dropFollowers() {
-        return buffer.dropIf(keys::include);
+        return dropFollowers(keys);
+    }
+
+    /** Like {@link #dropFollowers()}, for the given message groups. */
+    AckRanges dropFollowers(SeenKeys groups) {
+        return groups.isEmpty() ? new AckRanges() : buffer.dropIf(groups::include);
     }
 
     /** Messages that are buffered. */
@@ -321,13 +341,24 @@ public final class ConsumerInbox implements ReturnNotes {
     void addDelivered(Delivered message) {
         delivered.add(message.sequence());
         keys.add(message);
+        seen.add(message);
     }
 
     /** The delivered messages are acknowledged, or have gone back. */
     void forgetDelivered() {
         delivered.clear();
         keys.clear();
+        seen.clear();
         notes.clear();
+    }
+
+    /** The delivered messages themselves. */
+    SeenMessages seen() {
+        return seen;
+    }
+
+    SeenMessages newSeenMessages() {
+        return new SeenMessages(credit.prefetchBytes());
     }
 
     /** The keys of the delivered messages. */

@@ -105,6 +105,12 @@ final class Credit {
         excessBytes = 0;
     }
 
+    /** Withholds from later grants what is buffered beyond the prefetch, or each reclaimed message would enlarge it. */
+    void withholdExcess(int bufferedMessages, long bufferedBytes) {
+        excessMessages = Math.max(0, bufferedMessages - Math.max(1, prefetch));
+        excessBytes = (int) Math.min(Integer.MAX_VALUE, Math.max(0, bufferedBytes - prefetchBytes));
+    }
+
     void connectionLost() {
         reset();
         wanted |= demanded;

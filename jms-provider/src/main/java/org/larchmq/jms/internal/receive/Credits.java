@@ -13,6 +13,8 @@ import org.larchmq.wire.FrameType;
 public final class Credits {
     private static final int KEEP = 0;
     private static final int REVOKE = 1;
+    private static final int AT_ONCE = 2;
+    private static final int AT_ONCE_VERSION = 6;
 
     private final Binding binding;
     private final Link link;
@@ -107,10 +109,25 @@ public final class Credits {
 
     /** Takes the credit of consumers back. After this no message is under way to them. */
     static void revoke(Transport on, List<ConsumerInbox> consumers, int timeoutMillis) throws JMSException {
+        awaitRevoked(on, askToRevoke(on, consumers), timeoutMillis);
+    }
+
+    /** Appends the requests of {@link #revoke}. If {@link #revokesAtOnce}, frames that follow them find no credit. */
+    static List<Transport.PendingRequest> askToRevoke(Transport on, List<ConsumerInbox> consumers) throws JMSException {
+        int flags = revokesAtOnce(on) ? REVOKE | AT_ONCE : REVOKE;
         List<Transport.PendingRequest> requests = new ArrayList<>();
         for (ConsumerInbox consumer : consumers) {
-            requests.add(on.ask((id, out) -> encodeDrain(id, consumer, REVOKE, out)));
+            requests.add(on.ask((id, out) -> encodeDrain(id, consumer, flags, out)));
         }
+        return requests;
+    }
+
+    static boolean revokesAtOnce(Transport on) {
+        return on.supports(AT_ONCE_VERSION);
+    }
+
+    static void awaitRevoked(Transport on, List<Transport.PendingRequest> requests, int timeoutMillis)
+            throws JMSException {
         on.outbound().flush();
         for (Transport.PendingRequest request : requests) {
             request.awaitConfirmation("to revoke credit", timeoutMillis);
@@ -130,7 +147,9 @@ public final class Credits {
         Credit credit = consumer.credit();
         credit.reset(); // the credit of what is buffered follows when it is consumed
         int messages = Math.max(0, Math.max(1, credit.prefetch()) - consumer.buffered());
-        int bytes = (int) Math.max(0, credit.prefetchBytes() - consumer.bufferedBytes());
+        long bufferedBytes = consumer.bufferedBytes();
+        int bytes = (int) Math.max(0, credit.prefetchBytes() - bufferedBytes);
+        credit.withholdExcess(consumer.buffered(), bufferedBytes);
         Credit.encode(consumer.id(), messages, bytes, out);
     }
 

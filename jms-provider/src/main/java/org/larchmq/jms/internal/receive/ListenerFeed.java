@@ -179,7 +179,7 @@ public final class ListenerFeed {
 
     /**
      * Recovers without a round trip, if the caller is a listener in an automatic mode whose message has a key; see {@link
-     * FailedKeys}. Returns false when nothing was done, and {@link Redelivery#returnAll()} must follow.
+     * FailedKeys}. Returns false when nothing was done, and {@link Redelivery#returnSeen()} must follow.
      */
     public boolean recoverKey() {
         lock.lock();

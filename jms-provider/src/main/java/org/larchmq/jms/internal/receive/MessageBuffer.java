@@ -78,17 +78,22 @@ final class MessageBuffer {
 
     /** Returns the messages in their order, for which it takes their batches apart. */
     List<Delivered> messages() {
+        unpackBatches();
+        return List.copyOf(putBack);
+    }
+
+    private void unpackBatches() {
         for (DeliveryBatch batch : batches) {
             while (batch.remaining() > 0) putBack.add(batch.next());
         }
         batches.clear();
-        return List.copyOf(putBack);
     }
 
     /** Adds up the sizes of the messages. */
     long bytes() {
         long bytes = 0;
-        for (Delivered message : messages()) bytes += message.size();
+        unpackBatches();
+        for (Delivered message : putBack) bytes += message.size();
         return bytes;
     }
 }

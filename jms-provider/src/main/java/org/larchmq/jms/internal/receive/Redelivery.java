@@ -3,13 +3,16 @@ package org.larchmq.jms.internal.receive;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.larchmq.jms.internal.link.Binding;
 import org.larchmq.jms.internal.link.Link;
 import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.Outbound;
 import org.larchmq.jms.internal.net.Transport;
+import org.larchmq.message.BranchId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.wire.AckFrame;
 import org.larchmq.wire.FrameType;
@@ -18,16 +21,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives messages back so that they are delivered again: for recover, rollback, and a listener that has failed. First the
- * credit is revoked, so that nothing more is under way; then the messages go to the broker, seen and unseen ones, which
- * delivers all of them again for new credit. They keep their order because everything goes back; if all that were seen have
- * a key (JMSXGroupID), it is enough that the others with these keys go back with them. A listener in an automatic mode that
- * recovers one such message does not come here: see {@link FailedKeys}.
+ * credit is revoked, so that nothing more is under way; then the seen messages go to the broker. {@link Requeue} keeps the prefetched
+ * ones from overtaking them, and the credit is granted again. A listener in an automatic mode that recovers one message with a key
+ * (JMSXGroupID) does not come here: see {@link FailedKeys}.
  *
  * <p>A consumer whose messages the broker does not track gets its current message again from here.
  */
 public final class Redelivery {
     private static final Logger LOG = LoggerFactory.getLogger(Redelivery.class);
     private static final int UNTRACKED_ATTEMPTS = 10;
+    private static final int RECLAIM_VERSION = 6;
 
     private final SessionInbox inbox;
     private final Binding binding;
@@ -38,6 +41,7 @@ public final class Redelivery {
     private final ReadyConsumers ready;
     private final Acknowledger acknowledger;
     private final int timeoutMillis;
+    private final BranchDeliveries branchDeliveries = new BranchDeliveries();
     /** Held while the session is suspended. Taken after the sender's lock and before the inbox's. */
     private final ReentrantLock suspension = new ReentrantLock();
 
@@ -55,9 +59,24 @@ public final class Redelivery {
         acknowledger = state.acknowledger();
     }
 
+    /** Requeues what the application has seen and not acknowledged. Prefetched messages stay where the order allows. */
+    public void returnSeen() throws JMSException {
+        requeue(() -> {}, true, Map::of);
+    }
+
+    /** Like {@link #returnSeen}, for the messages of work that its branch has not taken. */
+    public void returnSeenOfBranch() throws JMSException {
+        requeue(() -> {}, false, Map::of);
+    }
+
+    /** Rolls a branch back with {@code rollback}. The session gets its messages again before those that it has prefetched. */
+    public void rollBack(BranchId branch, Link.Step rollback) throws JMSException {
+        requeue(rollback, false, () -> branchDeliveries.take(branch, binding.epoch()));
+    }
+
     /** Gives back everything that is not acknowledged. */
     public void returnAll() throws JMSException {
-        returnAll(() -> {}, true);
+        requeue(() -> {}, true, () -> null);
     }
 
     /**
@@ -65,35 +84,72 @@ public final class Redelivery {
      * listener in another thread keeps a message that belongs to no branch yet.
      */
     public void returnAll(Link.Step alsoGivesBack) throws JMSException {
-        returnAll(alsoGivesBack, false);
+        requeue(alsoGivesBack, false, () -> null);
     }
 
-    /**
-     * Requeues the messages of a failed branch if the application has set a cause, delay or dead-letter reason for one of them.
-     * The branch's rollback would requeue them without these.
-     */
-    public void returnAllIfAnnotated() throws JMSException {
-        boolean hasNotes = false;
+    /** @param continued the branch if the work resumes or joins it; null for a new one */
+    public void branchWorkBegins(BranchId continued) {
         lock.lock();
         try {
-            for (ConsumerInbox consumer : consumers)
-                hasNotes |= !consumer.notes().isEmpty();
+            branchDeliveries.workBegins(continued, binding.epoch());
         } finally {
             lock.unlock();
         }
-        if (hasNotes) returnAll(() -> {});
     }
 
-    /** @param isOwnUnit whether the session's own unit of work ends, and not a branch */
-    private void returnAll(Link.Step alsoGivesBack, boolean isOwnUnit) throws JMSException {
+    /** Keeps the messages that a branch has taken over for {@link #rollBack}. Call it before the unit of work is cleared. */
+    public void branchWorkAccepted(BranchId branch) {
+        lock.lock();
+        try {
+            branchDeliveries.workAccepted(branch, consumers);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Requeues the messages of failed work before its end rolls the branch back, in two cases. The rollback would lose a cause, delay
+     * or dead-letter reason that the application has set. And it would redeliver a message behind the prefetch, where it cannot be
+     * reclaimed; for a single message, both ways count the same attempt.
+     */
+    public void returnBeforeBranchFails() throws JMSException {
+        boolean hasNotes = false;
+        int messages = 0;
+        lock.lock();
+        try {
+            for (ConsumerInbox consumer : consumers) {
+                hasNotes |= !consumer.notes().isEmpty();
+                messages += consumer.delivered().messages();
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (hasNotes || messages == 1 && binding.transport().supports(RECLAIM_VERSION)) returnSeenOfBranch();
+    }
+
+    /**
+     * @param isOwnUnit whether the session's own unit of work ends, and not a branch
+     * @param alsoGiven what {@code alsoGivesBack} has requeued of each consumer, or null to reclaim nothing; called with the lock held
+     */
+    private void requeue(
+            Link.Step alsoGivesBack, boolean isOwnUnit, Supplier<Map<ConsumerInbox, SeenMessages>> alsoGiven)
+            throws JMSException {
         suspend();
         Binding.Route route = binding.route();
+        Transport on = route.transport();
         try {
-            boolean done = link.unlessLost(route.transport(), () -> {
-                Credits.revoke(route.transport(), credited(), timeoutMillis);
+            boolean done = link.unlessLost(on, () -> {
+                List<Transport.PendingRequest> revocations = Credits.askToRevoke(on, credited());
+                boolean isPipelined = isOwnUnit && Credits.revokesAtOnce(on);
+                if (!isPipelined) Credits.awaitRevoked(on, revocations, timeoutMillis);
                 acknowledger.flush();
                 alsoGivesBack.run();
-                sendWithCredit(route, encodeAll(route, isOwnUnit));
+                Requeue requeue = new Requeue();
+                append(on, encodeSeen(route, isOwnUnit, alsoGiven, requeue));
+                requeue.askToReclaim(on);
+                if (isPipelined || requeue.hasRequests()) Credits.awaitRevoked(on, revocations, timeoutMillis);
+                requeue.awaitAnswers(on, timeoutMillis);
+                sendWithCredit(route, encodeUnseen(route, requeue));
             });
             if (!done) forgetDelivered(route);
         } finally {
@@ -107,7 +163,7 @@ public final class Redelivery {
         append(route.transport(), returns);
         ByteWriter credit = encodeCredit(route);
         append(route.transport(), credit);
-        if (returns.size() + credit.size() > 0) route.transport().outbound().flush();
+        route.transport().outbound().flush();
     }
 
     /** Ends the withholding, and encodes the credit that was revoked. Nothing is encoded for a transport that is lost. */
@@ -251,31 +307,43 @@ public final class Redelivery {
         }
     }
 
-    /** Encodes the return of all messages. Nothing is encoded when they have gone back with their transport. */
-    private ByteWriter encodeAll(Binding.Route route, boolean isOwnUnit) {
+    /** Encodes the return of the seen messages. Nothing is encoded when they have gone back with their transport. */
+    private ByteWriter encodeSeen(
+            Binding.Route route,
+            boolean isOwnUnit,
+            Supplier<Map<ConsumerInbox, SeenMessages>> alsoGiven,
+            Requeue requeue) {
         ByteWriter frames = new ByteWriter(256);
         lock.lock();
         try {
             if (binding.epoch() != route.epoch() || !route.isAttached()) return frames;
-            for (ConsumerInbox consumer : consumers) consumer.notes().encode(consumer.id(), frames);
-            AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
-            for (ConsumerInbox consumer : consumers) {
-                if (!isOwnUnit && isInNoBranchYet(consumer)) continue;
-                if (consumer.isTracked()) returnSeen(consumer, seen);
+            List<ConsumerInbox> returning = consumers.copy();
+            // the message in that listener's hands is later than any that could be reclaimed
+            boolean isListenerAhead = !isOwnUnit && returning.removeIf(this::isInNoBranchYet);
+            for (ConsumerInbox consumer : returning) {
+                if (consumer.isTracked()) failCurrent(consumer);
                 else handOverAgain(consumer);
             }
+            Map<ConsumerInbox, SeenMessages> ofBranch = alsoGiven.get();
+            boolean mayReclaim = !isListenerAhead && route.transport().supports(RECLAIM_VERSION);
+            requeue.plan(consumers, mayReclaim ? ofBranch : null, isOwnUnit);
+
+            for (ConsumerInbox consumer : consumers) consumer.notes().encode(consumer.id(), frames);
+            AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
+            for (ConsumerInbox consumer : consumers) if (consumer.isTracked()) returnDelivered(consumer, seen);
             seen.end();
-            boolean keepsOtherKeys = isOwnUnit && areKeysKnown();
-            AckGroups unseen = AckGroups.begin(frames, FrameType.RETURN, 0, 0);
-            for (ConsumerInbox consumer : consumers) {
-                if (!consumer.isTracked()) continue;
-                AckRanges back = keepsOtherKeys ? consumer.dropFollowers() : consumer.dropBuffered();
-                unseen.add(consumer.id(), consumer.lastSeen(), back);
-                consumer.keys().clear();
-                if (consumer.hasMessages()) ready.offer(consumer);
-            }
-            unseen.end();
             consumers.removeClosed();
+            return frames;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private ByteWriter encodeUnseen(Binding.Route route, Requeue requeue) {
+        ByteWriter frames = new ByteWriter(64);
+        lock.lock();
+        try {
+            if (binding.epoch() == route.epoch() && route.isAttached()) requeue.finish(ready, frames);
             return frames;
         } finally {
             lock.unlock();
@@ -288,22 +356,15 @@ public final class Redelivery {
                 && consumer.delivered().isEmpty();
     }
 
-    /** Whether something was seen, and all of that has keys. */
-    private boolean areKeysKnown() {
-        boolean isAnySeen = false;
-        for (ConsumerInbox consumer : consumers) {
-            if (!consumer.keys().areKnown()) return false;
-            isAnySeen |= !consumer.keys().isEmpty();
-        }
-        return isAnySeen;
-    }
-
-    private static void returnSeen(ConsumerInbox consumer, AckGroups seen) {
+    private static void failCurrent(ConsumerInbox consumer) {
         Delivered current = consumer.current();
         if (current != null && consumer.delivered().isEmpty()) consumer.addDelivered(current);
-        seen.add(consumer.id(), consumer.lastSeen(), consumer.delivered());
-        consumer.delivered().clear();
         consumer.setCurrent(null);
+    }
+
+    private static void returnDelivered(ConsumerInbox consumer, AckGroups seen) {
+        seen.add(consumer.id(), consumer.lastSeen(), consumer.delivered());
+        consumer.forgetDelivered();
     }
 
     private void handOverAgain(ConsumerInbox consumer) {
@@ -349,7 +410,10 @@ public final class Redelivery {
             on = binding.transport();
             for (ConsumerInbox consumer : consumers) consumer.notes().encode(consumer.id(), frames);
             AckGroups seen = AckGroups.begin(frames, FrameType.RETURN, 0, AckFrame.SEEN);
-            for (ConsumerInbox consumer : consumers) returnSeen(consumer, seen);
+            for (ConsumerInbox consumer : consumers) {
+                failCurrent(consumer);
+                returnDelivered(consumer, seen);
+            }
             seen.end();
             AckGroups unseen = AckGroups.begin(frames, FrameType.RETURN, 0, 0);
             for (ConsumerInbox consumer : consumers) {

@@ -246,7 +246,7 @@ final class SessionCore implements SessionXaResource.Session {
         feed.listenerFailed(consumer, thrown);
         if (!consumer.session().acknowledger().isAutomatic()) return;
         feed.refuseCurrent(consumer);
-        shards.of(consumer).redelivery().returnAll();
+        shards.of(consumer).redelivery().returnSeen();
     }
 
     /** Deletes a durable subscription. The broker gets the session's acknowledgements first. */
@@ -277,6 +277,11 @@ final class SessionCore implements SessionXaResource.Session {
     void rollback() throws JMSException {
         awaitCompletions();
         transactions.rollback();
+    }
+
+    /** Requeues what the application has seen and not acknowledged. */
+    void recover() throws JMSException {
+        shards.forEach(parts -> parts.redelivery().returnSeen());
     }
 
     /** Gives back everything that is not acknowledged. */

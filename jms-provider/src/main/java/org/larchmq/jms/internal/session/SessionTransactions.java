@@ -28,7 +28,7 @@ final class SessionTransactions {
         int timeoutMillis = session.connection().options().requestTimeoutMillis();
         session.shards().forEach(parts -> {
             parts.transaction().rollback(timeoutMillis);
-            parts.redelivery().returnAll();
+            parts.redelivery().returnSeen();
         });
     }
 

@@ -110,6 +110,7 @@ public final class BranchWork implements TransactedSends {
         enlist = beforeFirstSend;
         hasSent = false;
         groups.continueBranch(continued);
+        redelivery.branchWorkBegins(continued);
         inbox.setAbandoned(false);
         working = true;
         inbox.setInBranch(true);
@@ -141,10 +142,15 @@ public final class BranchWork implements TransactedSends {
         inbox.setInBranch(false);
         Transport on = binding.transport();
         try {
-            if (on.end() == null && inbox.hasUnit()) redelivery.returnAll(() -> {});
+            if (on.end() == null && inbox.hasUnit()) redelivery.returnSeenOfBranch();
         } catch (JMSException e) {
             on.fail(e); // the broker then requeues them
         }
+    }
+
+    /** See {@link Redelivery#rollBack}. */
+    void rollBack(BranchId branch, Link.Step rollback) throws JMSException {
+        redelivery.rollBack(branch, rollback);
     }
 
     /** Sets whether to refuse what the application still does for a branch that its transaction manager has ended. */
@@ -158,7 +164,7 @@ public final class BranchWork implements TransactedSends {
      * @param epoch     in which it was received
      * @param notStaged why a message could not be staged, so that the branch can only be rolled back; null when all were
      */
-    record HandedOver(int epoch, JMSException notStaged) {}
+    record HandedOver(BranchId branch, int epoch, JMSException notStaged) {}
 
     /**
      * Ends the work and hands it over to its branch. When the broker has answered, {@link #answered} must follow: if it has
@@ -173,7 +179,7 @@ public final class BranchWork implements TransactedSends {
         working = false;
         groups.continueBranch(null);
         messages.unsent().renewTemporaries(route.transport());
-        if ((flags & XaFrames.FAIL) != 0) redelivery.returnAllIfAnnotated();
+        if ((flags & XaFrames.FAIL) != 0) redelivery.returnBeforeBranchFails();
         acknowledgements.clear();
         inbox.encodeUnit(route.epoch(), acknowledgements);
         boolean isSuspended = collectFollowers(route);
@@ -187,6 +193,7 @@ public final class BranchWork implements TransactedSends {
     }
 
     private HandedOver tellWhenStaged(Binding.Route route, int flags) throws JMSException {
+        BranchId branch = association.branch();
         JMSException notStaged = null;
         try {
             messages.awaitStaged(route.transport());
@@ -194,7 +201,7 @@ public final class BranchWork implements TransactedSends {
             notStaged = e;
         }
         tell(route, notStaged == null ? flags : flags | XaFrames.FAIL);
-        return new HandedOver(route.epoch(), notStaged);
+        return new HandedOver(branch, route.epoch(), notStaged);
     }
 
     /** Returns what {@link Redelivery#encodeFollowers} does. */
@@ -242,6 +249,7 @@ public final class BranchWork implements TransactedSends {
             messages.forgetIfGone(refusal.code());
             return refusal;
         }
+        redelivery.branchWorkAccepted(work.branch);
         inbox.clearUnit(work.epoch);
         if (work.notStaged == null) return null;
         return Frames.Reply.failed(0, ErrorCode.XA_ROLLED_BACK, work.notStaged.getMessage());

@@ -220,18 +220,18 @@ public final class ShardBranches {
         }
         Request request = BranchRequests.of(FrameType.XA_ROLLBACK, branch);
         List<Frames.Reply> answer = new ArrayList<>(1);
-        attempt(() -> giveBackIfIdle(() -> answer.add(store.askHere(request))));
+        attempt(() -> ifIdle(() -> work.rollBack(branch, () -> answer.add(store.askHere(request)))));
         Frames.Reply reply = answer.isEmpty() ? store.ask(request) : answer.get(0);
         if (reply.code() != ErrorCode.XA_PROTOCOL) forgetUnprepared(branch);
         return isOwn && reply.code() == ErrorCode.XA_UNKNOWN ? DONE : reply;
     }
 
     /** An idle session gets the requeued messages again in order, before those that it has prefetched. */
-    private boolean giveBackIfIdle(Link.Step requeue) throws JMSException {
+    private boolean ifIdle(Link.Step requeue) throws JMSException {
         idle.lock();
         try {
             if (work.isWorking() || session.isClosed() || transport().end() != null) return false;
-            session.giveBack(requeue);
+            requeue.run();
             return true;
         } finally {
             idle.unlock();
@@ -286,7 +286,7 @@ public final class ShardBranches {
 
         @Override
         public void giveBack(Link.Step step) throws JMSException {
-            if (!giveBackIfIdle(step)) step.run();
+            if (!ifIdle(() -> session.giveBack(step))) step.run();
         }
 
         @Override

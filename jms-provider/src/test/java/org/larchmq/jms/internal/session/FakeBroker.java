@@ -29,6 +29,7 @@ import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Protocol;
+import org.larchmq.wire.ReclaimFrame;
 import org.larchmq.wire.RedirectFrame;
 
 /**
@@ -290,6 +291,10 @@ public final class FakeBroker implements AutoCloseable {
             long first = body.getLong();
             body.getLong();
             return receipt(first, body.getInt());
+        }
+        if (frame.type() == FrameType.RECLAIM) { // it holds no messages, so each test scripts the redelivery
+            int id = frame.body().getInt();
+            return new Frames.Reply(id, ErrorCode.OK, "", ReclaimFrame.RETURN_PREFETCH, "")::encode;
         }
         return answered.contains(frame.type()) ? replyTo(frame, ErrorCode.OK, "") : null;
     }

@@ -255,7 +255,7 @@ class ReceivingTest {
 
         ByteReader drain = broker.expect(FrameType.DRAIN).body();
         drain.skip(8);
-        assertThat(drain.getUnsignedByte()).as("revokes the credit").isEqualTo(1);
+        assertThat(drain.getUnsignedByte()).as("revokes the credit at once").isEqualTo(3);
         assertThat(Range.of(broker.expect(FrameType.RETURN))).isEqualTo(new Range(0, AckFrame.SEEN, 1, 1, 2));
         assertThat(Range.of(broker.expect(FrameType.RETURN))).isEqualTo(new Range(0, 0, 1, 3, 3));
         ByteReader credit = broker.expect(FrameType.CREDIT).body();

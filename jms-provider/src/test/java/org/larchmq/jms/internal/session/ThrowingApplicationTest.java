@@ -150,6 +150,7 @@ class ThrowingApplicationTest {
         broker.deliver(1, 1, 1, Encoded.text("a"));
 
         assertThat(Returned.of(broker.expect(FrameType.RETURN))).isEqualTo(new Returned(AckFrame.SEEN, 1, 1));
+        broker.expect(FrameType.CREDIT);
         broker.deliver(1, 2, 2, Encoded.text("a"));
         awaitHanded(2);
     }

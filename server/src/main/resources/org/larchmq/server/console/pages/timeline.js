@@ -10,13 +10,14 @@ const TONES = {
   'dead-lettered': 'critical', 'expired': 'critical', 'dropped': 'critical',
 };
 
-const entry = ({time, event, id, destination, subscription, shard, consumer, detail}, showsId) => h('li', {'data-tone': TONES[event]},
+const entry = ({time, event, id, destination, subscription, shard, consumer, detail, count}, showsId) => h('li', {'data-tone': TONES[event]},
   h('time', {datetime: time}, preciseTime(time)),
   h('div', null, badge(event, TONES[event])),
   h('div', null,
     destinationLink(destination),
     subscription && [' · subscription ', foreign(subscription)],
     shard && ` · shard ${shard}`,
+    count > 1 && ` · ${count} times`,
     showsId && [' · ', link('search', {q: id}, id)],
     h('span', {class: 'note'}, [consumer, detail].filter(Boolean).map(text => [' · ', foreign(text)]))));
 
