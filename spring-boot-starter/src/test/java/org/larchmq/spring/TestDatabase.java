@@ -17,6 +17,9 @@ final class TestDatabase implements AutoCloseable {
         MARIADB
     }
 
+    /** The MariaDB driver requires TLS by default, and the test server on the loopback interface has none. */
+    private static final String WITHOUT_TLS = "?sslMode=disable";
+
     final HikariDataSource pool = new HikariDataSource();
     final JdbcTemplate jdbc = new JdbcTemplate(pool);
 
@@ -30,9 +33,9 @@ final class TestDatabase implements AutoCloseable {
         String server =
                 Objects.requireNonNull(System.getenv("LARCHMQ_TEST_" + product), "see .ci/setup.d/databases.sh");
         String password = System.getenv("LARCHMQ_TEST_DATABASE_PASSWORD");
-        String adminUrl = product == Product.POSTGRESQL ? server + "postgres" : server;
+        String adminUrl = product == Product.POSTGRESQL ? server + "postgres" : server + WITHOUT_TLS;
         new JdbcTemplate(new DriverManagerDataSource(adminUrl, "larchmq", password)).execute("CREATE SCHEMA " + name);
-        pool.setJdbcUrl(product == Product.POSTGRESQL ? adminUrl + "?currentSchema=" + name : server + name);
+        pool.setJdbcUrl(product == Product.POSTGRESQL ? adminUrl + "?currentSchema=" + name : server + name + WITHOUT_TLS);
         pool.setUsername("larchmq");
         pool.setPassword(password);
     }
