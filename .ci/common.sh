@@ -59,13 +59,18 @@ total() {
         awk '{ sum += $1 } END { print sum + 0 }'
 }
 
-# Prints the steps and the test counts. Succeeds only when tests ran and nothing failed.
+# Prints the steps and the test counts. Succeeds only when tests ran and nothing failed or was skipped: on Linux, a test
+# skips itself only if .ci/setup.d has not provided what it needs. With --tests-optional, no test has to have run.
 summarize() {
-    local failed skipped passed
+    local failed skipped passed unexpected
     failed=$(($(total failures) + $(total errors)))
     skipped=$(total skipped)
     passed=$(($(total tests) - failed - skipped))
     printf '%s\n' "${steps[@]}"
     echo "$passed passed, $failed failed, $skipped skipped"
-    [ "$failed_steps" -eq 0 ] && [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+    # The conformance run over AMQP skips only the known differences in tck-runner/qpid-jms-exceptions.txt.
+    unexpected=$(find . -path '*/target/surefire-reports/TEST-*.xml' ! -name '*-qpid.xml' -exec grep -H '<skipped' {} + || true)
+    [ -z "$unexpected" ] || printf 'A skipped test counts as a failure:\n%s\n' "$unexpected"
+    [ "$failed_steps" -eq 0 ] && [ "$failed" -eq 0 ] && [ -z "$unexpected" ] &&
+        { [ "$passed" -gt 0 ] || [ "${1:-}" = --tests-optional ]; }
 }

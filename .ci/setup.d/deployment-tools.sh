@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# The tools that check the alerts, the chart, the compose file and the container's entry point.
+# The tools that check the alerts, the chart, the compose file, the container's entry point and the systemd unit.
 apt_install iproute2 curl socat python3-yaml
+type systemd-analyze >/dev/null 2>&1 || apt_install systemd
 PATH=$PATH:$PWD/target/prometheus/usr/bin:$PWD/target/deployment-tools/bin
 if ! type promtool >/dev/null 2>&1; then
     # unpacked, not installed: up to Debian 12 it comes in the package that starts a Prometheus server

@@ -55,6 +55,8 @@ class LocalizedFailuresTest {
         ProcessBuilder builder =
                 new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), FullDisk.class.getName());
         builder.environment().putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));
+        String locales = System.getenv("LARCHMQ_TEST_LOCALES"); // see .ci/setup.d/locale.sh
+        if (locales != null) builder.environment().putAll(Map.of("LOCPATH", locales, "LC_ALL", "de_DE.UTF-8"));
         Process child = builder.redirectErrorStream(true).start();
         String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         Assumptions.assumeFalse(output.contains("No space left"), "this C library does not answer in German");
