@@ -17,9 +17,9 @@ import org.larchmq.jms.LarchConnectionFactory;
  * when NAME.stop exists.
  */
 public final class CompatibilityLoad {
-    private static final String BODY = "x".repeat(4096);
-    private static final long RECEIVE_TIMEOUT_MILLIS = 120_000;
-    private static final long PAUSE_MILLIS = 10;
+    static final String BODY = "x".repeat(4096);
+    static final long RECEIVE_TIMEOUT_MILLIS = 120_000;
+    static final long PAUSE_MILLIS = 50;
 
     private CompatibilityLoad() {}
 
@@ -70,7 +70,7 @@ public final class CompatibilityLoad {
     }
 
     /** Checks that a consumer gets 1, 2, 3 and so on, and a number twice only with JMSRedelivered. */
-    private static final class Sequence {
+    static final class Sequence {
         private final JMSConsumer consumer;
         private int last;
         private int redelivered;
