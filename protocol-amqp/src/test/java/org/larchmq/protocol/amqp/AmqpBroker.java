@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.EarlyDisconnect;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -30,6 +31,8 @@ abstract class AmqpBroker {
     static final long SOON = 20_000;
     static final int MAX_MESSAGE_BYTES = 8 << 20;
     static final List<ProtocolPort> PORTS = List.of(new ProtocolPort(new AmqpProtocol(), "amqp.port", 0, false));
+
+    static final EarlyDisconnect DISCONNECT = new EarlyDisconnect(new AmqpProtocol());
 
     private static final AtomicInteger NAMES = new AtomicInteger();
     static Broker broker;
@@ -47,7 +50,7 @@ abstract class AmqpBroker {
 
     @BeforeAll
     static void startBroker(@TempDir Path directory) throws Exception {
-        broker = Broker.start(settings(directory), Optional.empty(), PORTS, port -> {});
+        broker = Broker.start(settings(directory), Optional.empty(), List.of(PORTS.get(0), DISCONNECT.port()), port -> {});
     }
 
     @AfterAll

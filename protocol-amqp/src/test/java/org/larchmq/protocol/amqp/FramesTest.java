@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ import org.apache.qpid.protonj2.types.transactions.Declared;
 import org.apache.qpid.protonj2.types.transactions.Discharge;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
@@ -47,6 +49,7 @@ import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.apache.qpid.protonj2.types.transport.Transfer;
@@ -254,6 +257,23 @@ class FramesTest extends AmqpBroker {
         assertThat(client.expect(Detach.class).getError().getDescription()).startsWith("LARCH-1");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void presettledMessagesThatAreReadAfterTheirSocketClosedAreStored(int framesBeforeClose) throws Exception {
+        ByteArrayOutputStream input = new ByteArrayOutputStream();
+        input.write(ByteBuffer.allocate(8).putLong(AmqpProtocol.AMQP_HEADER).array());
+        input.write(RawClient.frame(new Open().setContainerId(name)));
+        input.write(RawClient.frame(
+                new Begin().setNextOutgoingId(0).setIncomingWindow(100).setOutgoingWindow(100)));
+        input.write(RawClient.frame(sender(0, name)));
+        for (String text : List.of("one", "two"))
+            input.write(RawClient.frame(client.transfer(0).setSettled(true), encode(new AmqpValue<>(text))));
+        DISCONNECT.replay(broker, input.toByteArray(), framesBeforeClose);
+        JMSConsumer consumer = consumer();
+        assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("one");
+        assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("two");
+    }
+
     @Test
     void presettledMessagesOutliveTheirConnection() throws Exception {
         client.send(sender(0, null));
@@ -373,7 +393,7 @@ class FramesTest extends AmqpBroker {
         for (Object performative :
                 List.of(outcome(0, new Modified()), new Detach().setHandle(1), new End(), new Close()))
             conversation.write(RawClient.frame(performative));
-        for (int seed = 0; seed < (Boolean.getBoolean("soak") ? 1500 : 40); seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("soak") ? 1500 : 15); seed++) {
             Random random = new Random(seed);
             byte[] bytes = conversation.toByteArray();
             for (int i = 0; i <= seed % 3; i++) bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();

@@ -147,9 +147,13 @@ public final class EdgeConnection implements SessionHost {
         return channel;
     }
 
-    /** Passes inbound events to the handlers that the protocol has appended to the pipeline. */
-    public ChannelHandlerContext context() {
-        return channel.pipeline().context(socket);
+    /**
+     * Passes inbound events to the handlers that the protocol has appended to the pipeline.
+     *
+     * @return null once the socket has closed: Netty then shuts those handlers down, although frames may still be waiting
+     */
+    public @Nullable ChannelHandlerContext context() {
+        return channel.isActive() ? channel.pipeline().context(socket) : null;
     }
 
     public ClientRoute route() {

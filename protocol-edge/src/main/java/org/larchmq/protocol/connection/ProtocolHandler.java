@@ -13,7 +13,7 @@ public interface ProtocolHandler {
      */
     int frameBytes(ByteBuf in);
 
-    /** Handles a frame, which is valid only during the call. */
+    /** Handles a frame, which is valid only during the call. The socket may have closed since the frame arrived. */
     void frame(ByteBuf frame);
 
     /** Writes what the handler has buffered; the connection is about to be flushed. */

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.EarlyDisconnect;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -32,6 +35,10 @@ import org.larchmq.protocol.rocketmq.remoting.RemotingProtocol;
 @Timeout(120)
 public abstract class RocketBroker {
     protected static final int SOON = 20_000;
+    protected static final EarlyDisconnect GRPC_DISCONNECT =
+            new EarlyDisconnect(new GrpcProtocol(RocketMqSettings.DEFAULT));
+    protected static final EarlyDisconnect REMOTING_DISCONNECT =
+            new EarlyDisconnect(new RemotingProtocol(RocketMqSettings.DEFAULT));
     protected static Broker broker;
 
     private final ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
@@ -47,7 +54,8 @@ public abstract class RocketBroker {
                         new GrpcProtocol(RocketMqSettings.DEFAULT),
                         new RemotingProtocol(RocketMqSettings.DEFAULT))
                 .map(protocol -> new ProtocolPort(protocol, protocol.name(), 0, false))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        ports.addAll(List.of(GRPC_DISCONNECT.port(), REMOTING_DISCONNECT.port()));
         broker = Broker.start(settings, Optional.empty(), ports, port -> {});
     }
 

@@ -79,14 +79,16 @@ final class GrpcHandler implements ProtocolHandler {
 
     @Override
     public void frame(ByteBuf frame) {
-        if (context == null) addCodecs(ProtocolDetector.isTls(frame.getInt(frame.readerIndex())));
+        ChannelHandlerContext socket = connection.context();
+        if (socket == null) return; // closing the socket cancels all calls, and gRPC has no one-way calls
+        if (context == null) addCodecs(socket, ProtocolDetector.isTls(frame.getInt(frame.readerIndex())));
         hasRead = true;
-        connection.context().fireChannelRead(frame.copy());
+        socket.fireChannelRead(frame.copy());
     }
 
-    private void addCodecs(boolean isTls) {
-        var pipeline = connection.channel().pipeline();
-        String previous = connection.context().name();
+    private void addCodecs(ChannelHandlerContext socket, boolean isTls) {
+        var pipeline = socket.pipeline();
+        String previous = socket.name();
         if (isTls) {
             if (connection.route().isTls()) throw ProtocolException.malformed("a second TLS handshake within TLS");
             pipeline.addAfter(previous, "grpc-tls", tls.get());
@@ -110,7 +112,8 @@ final class GrpcHandler implements ProtocolHandler {
             beforeFlush.remove().run();
         if (!hasRead) return;
         hasRead = false;
-        connection.context().fireChannelReadComplete();
+        ChannelHandlerContext socket = connection.context();
+        if (socket != null) socket.fireChannelReadComplete();
     }
 
     @Override

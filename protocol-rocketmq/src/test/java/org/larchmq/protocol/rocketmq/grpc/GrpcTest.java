@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.larchmq.protocol.rocketmq.grpc.RawGrpcClient.framed;
 import static org.larchmq.protocol.rocketmq.grpc.RawGrpcClient.resource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.protocol.rocketmq.Mutations;
 import org.larchmq.protocol.rocketmq.RocketBroker;
@@ -38,6 +43,29 @@ class GrpcTest extends RocketBroker {
     void cancelledPollTakesNoMessage() {
         client.start("ReceiveMessage", framed(client.receiveRequest("")));
         client.cancel();
+        send("a");
+        assertThat(client.receive("").message(3).number(GrpcMessages.DELIVERY_ATTEMPT))
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void callThatIsReadAfterItsSocketClosedIsCancelled(int slicesBeforeClose) throws IOException {
+        ByteArrayOutputStream input = new ByteArrayOutputStream();
+        Socket recording = new Socket() {
+            @Override
+            public OutputStream getOutputStream() {
+                return input;
+            }
+        };
+        topic += slicesBeforeClose;
+        connect();
+        RawGrpcClient leaving = new RawGrpcClient(recording, topic);
+        for (int i = 0; i < 4; i++) {
+            ProtoWriter padded = leaving.receiveRequest("").string(15, "x".repeat(10_000));
+            leaving.start("ReceiveMessage", framed(padded));
+        }
+        GRPC_DISCONNECT.replay(broker, input.toByteArray(), slicesBeforeClose);
         send("a");
         assertThat(client.receive("").message(3).number(GrpcMessages.DELIVERY_ATTEMPT))
                 .isOne();

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.protocol.rocketmq.Mutations;
 import org.larchmq.protocol.rocketmq.RocketBroker;
 import org.larchmq.protocol.rocketmq.message.Json;
@@ -27,6 +29,20 @@ class RemotingTest extends RocketBroker {
 
     private void send(String... bodies) {
         for (String body : bodies) client.send(body, Map.of("TAGS", body));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void sendsThatAreReadAfterTheirSocketClosedAreStored(int framesBeforeClose) throws IOException {
+        topic += framesBeforeClose;
+        connect();
+        ByteArrayOutputStream input = new ByteArrayOutputStream();
+        for (String body : List.of("a", "b", "c")) {
+            input.writeBytes(RawRemotingClient.frame(
+                    false, RequestCode.SEND_MESSAGE, Map.of("topic", topic), body.getBytes(UTF_8)));
+        }
+        REMOTING_DISCONNECT.replay(broker, input.toByteArray(), framesBeforeClose);
+        assertThat(Stream.of(0, 1, 2).map(offset -> client.pull(offset).body())).containsExactly("a", "b", "c");
     }
 
     @Test
