@@ -78,6 +78,11 @@ public final class SelfSigned {
         Path program = Path.of(System.getProperty("java.home"), "bin", "keytool");
         ProcessBuilder builder = new ProcessBuilder(List.of(
                         program.toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        // the store is temporary, and its random password needs no stretching
+                        "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                        "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                        "-J-Dkeystore.pkcs12.macIterationCount=1",
                         "-genkeypair",
                         "-alias",
                         ALIAS,
