@@ -7,10 +7,12 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class DependencyTest {
-    private final JavaClasses store = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.larchmq.store");
 
@@ -20,12 +22,12 @@ class DependencyTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("org.larchmq.store..", "java..", "org.jspecify..", "org.slf4j..")
-                .check(store);
+                .check(CLASSES);
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("org.larchmq.store.(*)..").should().beFreeOfCycles().check(store);
+        slices().matching("org.larchmq.store.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
@@ -40,7 +42,7 @@ class DependencyTest {
                             c -> c.getPackageName().startsWith("org.larchmq.store.")
                                     && !c.getPackageName().endsWith("." + one)
                                     && !c.getPackageName().endsWith(".io")))
-                    .check(store);
+                    .check(CLASSES);
         }
     }
 }

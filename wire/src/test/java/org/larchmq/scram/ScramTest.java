@@ -22,9 +22,10 @@ class ScramTest {
     private static final byte[] SALT_BYTES = Base64.getDecoder().decode(SALT);
     private static final ScramVerifier VERIFIER =
             ScramVerifier.ofSaltedPassword(ScramCrypto.saltedPassword("pencil", SALT_BYTES, 4096), SALT_BYTES, 4096);
+    private static final SaltedPasswords SALTED_PASSWORDS = new SaltedPasswords();
 
     static ScramClient client() {
-        return new ScramClient("user", "pencil", new SaltedPasswords(), CLIENT_NONCE);
+        return new ScramClient("user", "pencil", SALTED_PASSWORDS, CLIENT_NONCE);
     }
 
     static ScramServer server() {

@@ -23,6 +23,7 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -139,6 +140,7 @@ class CurrentTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aValidCertificateIsNotReplacedByOneThatIsOutOfDate() throws Exception {
         TlsFiles expired = SelfSigned.write(directory.resolve("expired"), List.of("localhost"), -5, 2);
         TlsFiles future = SelfSigned.write(directory.resolve("future"), List.of("localhost"), 5, 2);

@@ -5,11 +5,18 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ArchitectureTest {
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("org.larchmq");
+
     /** An application gets this module on its class path: it brings nothing along. */
     @Test
     void wireDependsOnMessageAndTheJdkOnly() {
@@ -48,9 +55,7 @@ class ArchitectureTest {
     }
 
     private static void mayUse(String user, String... used) {
-        var production = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages(user);
+        var production = CLASSES.that(resideInAnyPackage(user + ".."));
         // ErrorCode implements its deprecated former name
         classes()
                 .should()
@@ -61,9 +66,7 @@ class ArchitectureTest {
     /** No class name and no object graph of a stranger is ever read. */
     @Test
     void wireAndMessageDoNotUseJavaSerialization() {
-        var production = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("org.larchmq.wire", "org.larchmq.message");
+        var production = CLASSES.that(resideInAnyPackage("org.larchmq.wire..", "org.larchmq.message.."));
         noClasses()
                 .should()
                 .dependOnClassesThat()

@@ -5,13 +5,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Bytes kept in a file to be read by people: hexadecimal digits, "text" in quotes, white space, # comments. */
 final class HexFile {
+    private static final Map<String, byte[]> PARSED = new ConcurrentHashMap<>();
+
     private HexFile() {}
 
     /** The file {@code golden/<name>.hex}. */
     static byte[] golden(String name) {
+        return PARSED.computeIfAbsent(name, HexFile::read).clone();
+    }
+
+    private static byte[] read(String name) {
         try (InputStream file = HexFile.class.getResourceAsStream("golden/" + name + ".hex")) {
             if (file == null) throw new AssertionError("no file golden/" + name + ".hex");
             return parse(new String(file.readAllBytes(), StandardCharsets.UTF_8));

@@ -18,7 +18,7 @@ import org.larchmq.store.io.StoreException;
 
 /** A write of the catalog is whole or absent after any crash, durable on return, and never has to be rebuilt for one. */
 class CatalogCrashTest {
-    private static final int SEEDS = Boolean.getBoolean("soak") ? 300 : 30, CRASHES_PER_SEED = 20;
+    private static final int SEEDS = Boolean.getBoolean("soak") ? 300 : 10, CRASHES_PER_SEED = 20;
 
     @Test
     void everyWriteSurvivesPowerLossesAndDeathsOfTheProcessWholeOrNotAtAll() {

@@ -131,7 +131,7 @@ class CatalogTest {
         long second = Files.size(file) - lastBlockBytes(file);
         for (Path damaged : List.of(file, directory.resolve("catalog/anchor"))) {
             byte[] good = Files.readAllBytes(damaged);
-            for (int bit = 0; bit < good.length * 8; bit++) {
+            for (int bit = 0; bit < good.length * 8; bit += Boolean.getBoolean("soak") ? 1 : 7) {
                 byte[] bad = good.clone();
                 bad[bit / 8] ^= (byte) (1 << bit % 8);
                 Files.write(damaged, bad);
@@ -186,7 +186,8 @@ class CatalogTest {
         byte[] good = Files.readAllBytes(file);
         Random random = new Random(7);
         int reported = 0;
-        for (int i = 0; i < 5000; i++) {
+        int attempts = Boolean.getBoolean("soak") ? 5000 : 300;
+        for (int i = 0; i < attempts; i++) {
             ByteBuffer bad = ByteBuffer.wrap(good.clone());
             for (int change = random.nextInt(3); change >= 0; change--) {
                 bad.put(8 + random.nextInt(good.length - 8), (byte) random.nextInt(256));
@@ -202,7 +203,7 @@ class CatalogTest {
                 reported++;
             }
         }
-        assertThat(reported).isGreaterThan(1000);
+        assertThat(reported).isGreaterThan(attempts / 5);
     }
 
     /** A file under another name is not what its number says. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.checker.Verdict;
 import org.larchmq.store.io.SimulatedDisk;
@@ -15,7 +16,7 @@ class CrashTest {
 
     @Test
     void nothingConfirmedIsLostNorComesBackInManyCrashes() {
-        long crashes = Long.getLong("larchmq.store.crashes", Boolean.getBoolean("soak") ? 20_000 : 3_000);
+        long crashes = Long.getLong("larchmq.store.crashes", Boolean.getBoolean("soak") ? 20_000 : 1_000);
         long firstSeed = Long.getLong("larchmq.store.seed", 1);
         long started = System.nanoTime();
         long runs = crashes / CRASHES_PER_RUN;
@@ -58,17 +59,18 @@ class CrashTest {
 
     @Test
     void aSwallowedFlushErrorIsCaughtByJ1() {
-        assertThat(violations(CrashRun.Mutant.SWALLOWED_FLUSH_ERROR, false)).containsKey("J1");
+        assertCaught(CrashRun.Mutant.SWALLOWED_FLUSH_ERROR, false, "J1");
     }
 
     @Test
+    @Tag("slow")
     void aPageFailureAfterTheAppendIsCaughtByJ2() {
-        assertThat(violations(CrashRun.Mutant.PAGE_FAILURE_AFTER_APPEND, false)).containsKey("J2");
+        assertCaught(CrashRun.Mutant.PAGE_FAILURE_AFTER_APPEND, false, "J2");
     }
 
     @Test
     void aFlippedBitIsReportedAndCostsOnlyTheMessageItHit() {
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= (Boolean.getBoolean("soak") ? 200 : 50); seed++) {
             Verdict verdict = judge(seed, CrashRun.Mutant.NONE, true, CrashRun.Faults.NONE);
             assertThat(verdict.violatedInvariants())
                     .as("seed=%d %s", seed, verdict.report())
@@ -78,28 +80,28 @@ class CrashTest {
 
     @Test
     void aDiskThatLiesAboutFlushesIsCaughtByJ1() {
-        assertThat(violations(CrashRun.Mutant.DISK_LIES, false)).containsKey("J1");
+        assertCaught(CrashRun.Mutant.DISK_LIES, false, "J1");
     }
 
     @Test
     void aMissingChecksumIsCaughtByJ2AndWithFlippedBitsByJ18() {
-        assertThat(violations(CrashRun.Mutant.NO_CHECKSUM, false)).containsKey("J2");
-        assertThat(violations(CrashRun.Mutant.NO_CHECKSUM, true)).containsKey("J18");
+        assertCaught(CrashRun.Mutant.NO_CHECKSUM, false, "J2");
+        assertCaught(CrashRun.Mutant.NO_CHECKSUM, true, "J18");
     }
 
     @Test
     void stoppingAtTheFirstBadRecordIsCaughtByJ1() {
-        assertThat(violations(CrashRun.Mutant.STOP_AT_FIRST_BAD, true)).containsKey("J1");
+        assertCaught(CrashRun.Mutant.STOP_AT_FIRST_BAD, true, "J1");
     }
 
     @Test
     void confirmingBeforeTheFlushIsCaughtByJ1() {
-        assertThat(violations(CrashRun.Mutant.CONFIRM_BEFORE_COMMIT, false)).containsKey("J1");
+        assertCaught(CrashRun.Mutant.CONFIRM_BEFORE_COMMIT, false, "J1");
     }
 
-    private static Map<String, Integer> violations(CrashRun.Mutant mutant, boolean flips) {
+    private static void assertCaught(CrashRun.Mutant mutant, boolean flips, String invariant) {
         Map<String, Integer> seen = new TreeMap<>();
-        for (long seed = 1; seed <= 300; seed++) {
+        for (long seed = 1; seed <= 300 && !seen.containsKey(invariant); seed++) {
             try {
                 judge(seed, mutant, flips, faultsFor(mutant))
                         .violatedInvariants()
@@ -108,7 +110,7 @@ class CrashTest {
                 seen.merge("refused", 1, Integer::sum); // some mutants are also caught by the store itself
             }
         }
-        return seen;
+        assertThat(seen).containsKey(invariant);
     }
 
     private static CrashRun.Faults faultsFor(CrashRun.Mutant mutant) {

@@ -10,52 +10,51 @@ import java.util.Random;
 final class SimulatedFile {
     static final int SECTOR_BYTES = 512;
 
-    private byte[] now = new byte[0];
-    private int size;
-    private byte[] medium = new byte[0]; // its length is the durable size
+    private final Content now;
+    private final Content medium;
     private List<Change> pending = new ArrayList<>();
     private boolean growing; // it has got longer since the last flush
 
     /** A write, or with null bytes a change of the length. */
     private record Change(int position, byte[] bytes) {}
 
+    SimulatedFile() {
+        this(new Content());
+    }
+
+    private SimulatedFile(Content durable) {
+        medium = durable;
+        now = durable.copy();
+    }
+
     int size() {
-        return size;
+        return now.size;
     }
 
     int read(ByteBuffer destination, int position) {
-        int count = Math.max(0, Math.min(destination.remaining(), size - position));
-        destination.put(now, Math.min(position, size), count);
+        int count = Math.max(0, Math.min(destination.remaining(), now.size - position));
+        destination.put(now.bytes, Math.min(position, now.size), count);
         return count;
     }
 
     void write(ByteBuffer source, int position) {
         byte[] bytes = new byte[source.remaining()];
         source.get(bytes);
-        int end = position + bytes.length;
-        if (end > now.length) now = Arrays.copyOf(now, Math.max(end, now.length * 2));
-        System.arraycopy(bytes, 0, now, position, bytes.length);
-        growing |= end > size;
-        size = Math.max(size, end);
+        growing |= position + bytes.length > now.size;
+        now.write(bytes, 0, bytes.length, position);
         pending.add(new Change(position, bytes));
     }
 
     void truncate(int newSize) {
-        if (newSize >= size) return;
-        Arrays.fill(now, newSize, size, (byte) 0);
-        size = newSize;
+        if (newSize >= now.size) return;
+        now.truncate(newSize);
         pending.add(new Change(newSize, null));
     }
 
     void force() {
         for (Change change : pending) {
-            if (change.bytes == null) {
-                medium = Arrays.copyOf(medium, Math.min(medium.length, change.position));
-                continue;
-            }
-            int end = change.position + change.bytes.length;
-            if (end > medium.length) medium = Arrays.copyOf(medium, end);
-            System.arraycopy(change.bytes, 0, medium, change.position, change.bytes.length);
+            if (change.bytes == null) medium.truncate(change.position);
+            else medium.write(change.bytes, 0, change.bytes.length, change.position);
         }
         pending = new ArrayList<>();
         growing = false;
@@ -67,11 +66,7 @@ final class SimulatedFile {
 
     /** The same bytes, all of them durable. */
     SimulatedFile copy() {
-        SimulatedFile copy = new SimulatedFile();
-        copy.now = Arrays.copyOf(now, size);
-        copy.size = size;
-        copy.medium = copy.now.clone();
-        return copy;
+        return new SimulatedFile(now.copy());
     }
 
     /**
@@ -85,41 +80,58 @@ final class SimulatedFile {
     void flipBit(long bit) {
         int at = (int) (bit / 8);
         byte mask = (byte) (1 << (bit % 8));
-        now[at] ^= mask;
-        if (at < medium.length) medium[at] ^= mask;
+        now.bytes[at] ^= mask;
+        if (at < medium.size) medium.bytes[at] ^= mask;
     }
 
     /** The file after a power loss: any sectors of the pending writes, each kept or not by chance. */
     SimulatedFile afterPowerLoss(Random random, boolean losesAll) {
-        SimulatedFile survivor = new SimulatedFile();
-        byte[] bytes = medium.clone();
+        Content kept = medium.copy();
         double keep = switch (losesAll ? 0 : random.nextInt(4)) {
             case 0 -> 0;
             case 1 -> 1;
             default -> random.nextDouble();
         };
-        for (Change change : pending) bytes = apply(change, bytes, keep, random);
-        survivor.now = bytes;
-        survivor.size = bytes.length;
-        survivor.medium = bytes.clone();
-        return survivor;
+        for (Change change : pending) apply(change, kept, keep, random);
+        return new SimulatedFile(kept);
     }
 
-    private static byte[] apply(Change change, byte[] bytes, double keep, Random random) {
+    private static void apply(Change change, Content content, double keep, Random random) {
         if (change.bytes == null) {
-            boolean kept = random.nextDouble() < keep && change.position < bytes.length;
-            return kept ? Arrays.copyOf(bytes, change.position) : bytes;
+            if (random.nextDouble() < keep) content.truncate(change.position);
+            return;
         }
-        byte[] result = bytes;
         int end = change.position + change.bytes.length;
         for (int from = change.position; from < end; ) {
             int to = Math.min(end, (from / SECTOR_BYTES + 1) * SECTOR_BYTES);
-            if (random.nextDouble() < keep) {
-                if (to > result.length) result = Arrays.copyOf(result, to);
-                System.arraycopy(change.bytes, from - change.position, result, from, to - from);
-            }
+            if (random.nextDouble() < keep) content.write(change.bytes, from - change.position, to - from, from);
             from = to;
         }
-        return result;
+    }
+
+    /** A growable array, zero beyond its size. */
+    private static final class Content {
+        byte[] bytes = new byte[0];
+        int size;
+
+        void write(byte[] source, int from, int length, int position) {
+            int end = position + length;
+            if (end > bytes.length) bytes = Arrays.copyOf(bytes, Math.max(end, bytes.length * 2));
+            System.arraycopy(source, from, bytes, position, length);
+            size = Math.max(size, end);
+        }
+
+        void truncate(int newSize) {
+            if (newSize >= size) return;
+            Arrays.fill(bytes, newSize, size, (byte) 0);
+            size = newSize;
+        }
+
+        Content copy() {
+            Content copy = new Content();
+            copy.bytes = Arrays.copyOf(bytes, size);
+            copy.size = size;
+            return copy;
+        }
     }
 }

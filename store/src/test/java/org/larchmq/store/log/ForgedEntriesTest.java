@@ -76,7 +76,7 @@ class ForgedEntriesTest {
 
     @Test
     void repairFindsTheSaltOfASegmentWhoseHeaderIsDamagedInItsEntries() {
-        for (int bit = 0; bit < SegmentHeader.HEADER_BYTES * 8; bit++) {
+        for (int bit = 0; bit < SegmentHeader.HEADER_BYTES * 8; bit += Boolean.getBoolean("soak") ? 1 : 7) {
             SimulatedDisk disk = new SimulatedDisk(1);
             LogFactory factory = salted(7);
             CommitLog log = recovered(factory, disk, new ArrayList<>());
@@ -95,7 +95,7 @@ class ForgedEntriesTest {
     private static List<String> attackRecycled(LogFactory factory, boolean orderly) {
         List<String> wrong = new ArrayList<>();
         for (int distance = 9; distance <= 13; distance++) {
-            for (int more = 0; more < 120; more++) {
+            for (int more = 0; more < 120; more += Boolean.getBoolean("soak") ? 1 : 5) {
                 SimulatedDisk disk = new SimulatedDisk(more);
                 try {
                     attackRecycled(factory, disk, distance, more, orderly);

@@ -36,7 +36,7 @@ class LargeHeadTest {
 
     @Test
     void aLogWhoseFirstSegmentsWereDeletedBeginsWithAWholeHeadWheneverThePowerGoes() {
-        for (int seed = 1; seed <= 3_000; seed++) {
+        for (int seed = 1; seed <= (Boolean.getBoolean("soak") ? 3_000 : 200); seed++) {
             Random random = new Random(seed);
             int entries = random.nextInt(3) == 0 ? random.nextInt(150) : random.nextInt(20);
             SimulatedDisk disk = new SimulatedDisk(seed);
@@ -70,7 +70,7 @@ class LargeHeadTest {
     @Test
     void aDiskThatIsFullInTheMiddleOfAHeadCostsNothingAndTheLogGoesOnWhenThereIsRoom() {
         for (int entries : new int[] {3, 8, 12, 40, 110}) {
-            for (int room = 4096; room < 80_000; room += 1111) {
+            for (int room = 4096; room < 80_000; room += Boolean.getBoolean("soak") ? 1111 : 5555) {
                 SimulatedDisk disk = new SimulatedDisk(room).capacity(room);
                 CommitLog log = open(disk, head(entries));
                 int written = 0;

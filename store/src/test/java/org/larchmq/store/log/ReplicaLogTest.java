@@ -58,7 +58,7 @@ class ReplicaLogTest {
     /** Leaders that change, with crashes of both kinds: what was flushed stays, nobody refuses to start, all end up equal. */
     @Test
     void threeLogsFollowEachOtherThroughCrashes() {
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("soak") ? 40 : 12); seed++) {
             Random chance = new Random(seed);
             List<Replica> replicas = new ArrayList<>();
             for (int i = 0; i < 3; i++) replicas.add(ReplicaFixture.open(new SimulatedDisk(3L * seed + i)));

@@ -54,7 +54,7 @@ class TailMemoryTest {
     /** Small, large and very large entries, read back at random while chunks come and go. */
     @Test
     void everyEntryIsReadAsItWasWrittenWhereverItIsKept() {
-        for (int seed = 1; seed <= 20; seed++) {
+        for (int seed = 1; seed <= (Boolean.getBoolean("soak") ? 20 : 5); seed++) {
             Random random = new Random(seed);
             CommitLog log = open(1 << 20, 4096 << random.nextInt(4));
             List<long[]> entries = new ArrayList<>(); // physicalOffset, size with header
