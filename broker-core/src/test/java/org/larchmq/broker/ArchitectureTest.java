@@ -13,12 +13,14 @@ import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.Replay;
 import org.larchmq.broker.journal.StateMachine;
 
+@Tag("slow")
 class ArchitectureTest {
     /** The rooms of the core, bottom to top: each uses only those before it. A new room gets its place here. */
     private static final List<String> ROOMS = List.of(
@@ -56,7 +58,7 @@ class ArchitectureTest {
             "administration",
             "shard");
 
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.larchmq.broker");
 
@@ -72,13 +74,13 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(above)
-                    .check(classes);
+                    .check(CLASSES);
         }
     }
 
     @Test
     void everyPackageIsARoom() {
-        assertThat(classes.stream()
+        assertThat(CLASSES.stream()
                         .map(JavaClass::getPackageName)
                         .map(name -> name.substring("org.larchmq.broker.".length()))
                         .distinct())
@@ -98,7 +100,7 @@ class ArchitectureTest {
                         "jakarta.jms..",
                         "org.larchmq.jms..",
                         "org.larchmq.server..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     /** What must survive changes by entries only: in the run by the one that was written, in recovery by the one read. */
@@ -115,7 +117,7 @@ class ArchitectureTest {
                                 && access.getTarget() instanceof CodeUnitAccessTarget applied
                                 && applied.getRawParameterTypes().stream()
                                         .anyMatch(parameter -> parameter.isEquivalentTo(Entry.class))))
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -129,7 +131,7 @@ class ArchitectureTest {
                         (JavaAccess<?> access) -> access.getName().equals(JavaConstructor.CONSTRUCTOR_NAME)
                                 && (access.getTargetOwner().isEquivalentTo(Journal.class)
                                         || access.getTargetOwner().isEquivalentTo(Replay.class))))
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -145,7 +147,7 @@ class ArchitectureTest {
                         "org.larchmq.store..",
                         "java..",
                         "org.jspecify..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -164,7 +166,7 @@ class ArchitectureTest {
                         "org.roaringbitmap..",
                         "java..",
                         "org.jspecify..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     /** What protocols are written against needs nothing of the broker behind it. */
@@ -182,6 +184,6 @@ class ArchitectureTest {
                         "org.larchmq.routing",
                         "java..",
                         "org.jspecify..")
-                .check(classes);
+                .check(CLASSES);
     }
 }

@@ -52,7 +52,7 @@ class CrowdedCyclesTest extends OrdersQueue {
 
     static IntStream seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", 30));
+        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 9));
     }
 
     @ParameterizedTest

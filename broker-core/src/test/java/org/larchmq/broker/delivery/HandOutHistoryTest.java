@@ -11,7 +11,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.delivery.Expected.Message;
 import org.larchmq.broker.delivery.Expected.Receiver;
 import org.larchmq.broker.session.Answer;
@@ -64,19 +63,18 @@ class HandOutHistoryTest {
 
     static List<Integer> seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        int regressionSeed = 847;
+        int regressionSeed = 847; // a message fails after it has expired
         return IntStream.concat(
                         IntStream.of(regressionSeed),
                         IntStream.range(
                                 first,
-                                first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 1_000 : 30)))
+                                first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 1_000 : 9)))
                 .boxed()
                 .toList();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @ValueSource(ints = 847) // a message fails after it has expired
     void everyMessageGoesWhereItsTurnIs(int seed) {
         random = new Random(seed);
         delays = Delays.values()[seed % 3];

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HeldMessagesTest {
     @Test
     void holdsWhatAMapHoldsWhileItGrowsAndShrinks() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= (Boolean.getBoolean("soak") ? 10 : 2); seed++) {
             Random random = new Random(seed);
             HeldMessages held = new HeldMessages();
             TreeMap<Long, Long> model = new TreeMap<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -39,6 +40,7 @@ class NoRoomHalfWayTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void theOutcomeIsThatOfALogWithRoom(End end) {
         holdMessages(end);
         goBack(end);

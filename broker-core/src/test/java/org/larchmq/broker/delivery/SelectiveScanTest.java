@@ -3,6 +3,7 @@ package org.larchmq.broker.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -137,6 +138,7 @@ class SelectiveScanTest extends OrdersQueue {
     }
 
     @Test
+    @Tag("slow")
     void whoHasSeenNothingOfManyReturnsStillFindsItsOwn() {
         int many = 70_000; // more than are remembered
         send(0, many, "red");

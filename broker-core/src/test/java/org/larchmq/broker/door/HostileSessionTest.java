@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.ConsumerRequest.Source;
 import org.larchmq.broker.settings.Authenticator;
@@ -125,6 +126,7 @@ class HostileSessionTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartFindsWhatTheClientsLeft() {
         for (long seed = 1001; seed <= 1000 + SEEDS; seed++) {
             live(seed);
@@ -138,6 +140,7 @@ class HostileSessionTest {
 
     /** Whatever throws half way for want of room is done later, or not at all. */
     @Test
+    @Tag("slow")
     void aLogWithoutRoomNowAndThenStopsNothingEither() {
         isShort = true;
         for (long seed = 2001; seed <= 2000 + SEEDS; seed++) {

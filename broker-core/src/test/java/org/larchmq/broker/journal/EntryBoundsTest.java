@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.Reply;
 import org.larchmq.broker.shard.SimulatedBroker;
@@ -37,6 +38,7 @@ class EntryBoundsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCommitThatNoEntryCanHoldIsRefusedAndNothingOfItIsKept() {
         receiveAll();
         client.commit(1, List.of(), List.of(), replies::add, everySecond());
@@ -49,6 +51,7 @@ class EntryBoundsTest {
     }
 
     @Test
+    @Tag("slow")
     void aBranchThatNoEntryCanHoldIsRolledBack() {
         receiveAll();
         BranchId id = new BranchId(1, "b".getBytes(StandardCharsets.US_ASCII), new byte[0]);

@@ -1,9 +1,11 @@
 package org.larchmq.broker.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the broker with a simple model while features are combined at random. Repeat one run with -Dseed=N. */
@@ -13,11 +15,13 @@ class ReferenceModelTest {
 
     @Test
     void brokerAgreesWithTheModel() {
-        Long onlySeed = Long.getLong("seed");
-        if (onlySeed != null) {
-            new ModelRun(onlySeed).run(STEPS);
-            return;
-        }
+        new ModelRun(Long.getLong("seed", 0)).run(STEPS);
+    }
+
+    @Test
+    @Tag("slow")
+    void brokerAgreesWithTheModelForEverySetting() {
+        assumeTrue(Long.getLong("seed") == null, "a single seed was asked for");
         Set<String> covered = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             ModelRun run = new ModelRun(seed);

@@ -2,9 +2,11 @@ package org.larchmq.broker.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What keys take of the heap, which an operator has to plan for. */
+@Tag("slow")
 class KeyMemoryTest {
     private static final int KEYS = 100_000;
     private static final long MOST_BYTES = 32 << 20;

@@ -341,7 +341,8 @@ class KeyOrderTest implements KeyOrder.Turns {
 
     @Test
     void everyMessageOfEveryKeyIsHandedOutOnceAndInOrder() {
-        for (int seed = 0; seed < 300; seed++) new KeyOrderTest().play(new Random(seed), "seed " + seed);
+        int seeds = Boolean.getBoolean("soak") ? 300 : 50;
+        for (int seed = 0; seed < seeds; seed++) new KeyOrderTest().play(new Random(seed), "seed " + seed);
     }
 
     private void play(Random random, String about) {

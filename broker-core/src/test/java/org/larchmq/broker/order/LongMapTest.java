@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LongMapTest {
     @Test
     void anyHistoryAgreesWithAMapOfObjects() {
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < (Boolean.getBoolean("soak") ? 100 : 10); seed++) {
             Random random = new Random(seed);
             LongMap<String> tried = new LongMap<>();
             Map<Long, String> expected = new HashMap<>();

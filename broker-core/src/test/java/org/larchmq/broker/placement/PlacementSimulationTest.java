@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class PlacementSimulationTest {
     @Test
     void placementChangesLoseDuplicateAndReorderNothing() {
-        long seeds = Long.getLong("simulation.seeds", Boolean.getBoolean("soak") ? 1_000 : 3);
+        long seeds = Long.getLong("simulation.seeds", Boolean.getBoolean("soak") ? 1_000 : 2);
         int switches = PlacementRun.check(Long.getLong("simulation.first", 1), seeds);
         System.out.println(seeds + " seeds, " + switches + " placement changes");
         assertThat(switches).isGreaterThanOrEqualTo((int) seeds);

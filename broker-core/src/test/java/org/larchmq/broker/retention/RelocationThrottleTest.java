@@ -2,12 +2,14 @@ package org.larchmq.broker.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.store.log.CommitLog;
 
 /** Small retained messages beside a producer of large ones that sends whenever its last message is confirmed. */
+@Tag("slow")
 class RelocationThrottleTest extends RetainedOrders {
     private static final int SEGMENT_BYTES = 1 << 20;
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -317,6 +318,7 @@ class DelayedDeliveryTest {
     }
 
     @Test
+    @Tag("slow")
     void whatWasAcceptedHasRoomToComeDue() {
         disk = new SimulatedDisk(2).capacity(16 << 20);
         var store = new BrokerSettings.Store(

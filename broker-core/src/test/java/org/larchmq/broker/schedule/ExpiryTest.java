@@ -3,6 +3,7 @@ package org.larchmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -158,6 +159,7 @@ class ExpiryTest {
 
     /** What came back and has expired meanwhile is gone with the rows around it: nobody may look at it again. */
     @Test
+    @Tag("slow")
     void ofOnesThatAConsumerWithASelectorHasGivenBackBeforeManyOthersAreSettled() {
         client.consume(1, DestinationKind.QUEUE, "orders", "tag = 'a'", 1, reply -> {});
         tagged("a", 5_000);

@@ -72,7 +72,7 @@ class ScheduleHistoryTest {
 
     static IntStream seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", 30));
+        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 6));
     }
 
     @ParameterizedTest

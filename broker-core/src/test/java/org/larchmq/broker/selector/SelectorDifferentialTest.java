@@ -14,7 +14,7 @@ import org.larchmq.message.MessageLayout;
 
 /** Random selectors over random messages: the engine and {@link SelectorModel} must agree. */
 class SelectorDifferentialTest {
-    private static final int SELECTORS = 34_000;
+    private static final int SELECTORS = Boolean.getBoolean("soak") ? 34_000 : 3_000;
     private static final int MESSAGES_PER_SELECTOR = 3;
     private static final List<String> NAMES =
             List.of("a", "b", "c", "d", "größe", "$e", "_f", "aLongerName", MessageLayout.TAG_PROPERTY, "neverSet");
@@ -88,7 +88,7 @@ class SelectorDifferentialTest {
             }
         }
         System.out.printf("unknown %d, true %d, false %d%n", outcomes[0], outcomes[1], outcomes[2]);
-        for (int count : outcomes) assertTrue(count > 1000, "one outcome is hardly tested, seed=" + seed);
+        for (int count : outcomes) assertTrue(count > SELECTORS / 34, "one outcome is hardly tested, seed=" + seed);
     }
 
     private SelectorModel condition(int depth) {

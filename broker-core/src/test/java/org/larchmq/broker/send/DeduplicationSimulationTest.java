@@ -55,7 +55,7 @@ class DeduplicationSimulationTest {
     private record Batch(long first, List<Integer> ids, List<byte[]> messages) {}
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("soak") ? 200 : 4);
+        return LongStream.rangeClosed(1, Boolean.getBoolean("soak") ? 200 : 2);
     }
 
     @ParameterizedTest(name = "seed {0}")

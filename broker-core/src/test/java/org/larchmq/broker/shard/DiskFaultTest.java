@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.state.Destination;
@@ -35,6 +36,7 @@ class DiskFaultTest {
     private static final BranchId BRANCH = new BranchId(1, new byte[] {1}, new byte[0]);
 
     @Test
+    @Tag("slow")
     void everyFaultAtEveryChangeLeavesWhatWasPromised() {
         int met = 0;
         for (Fault fault : Fault.values()) {

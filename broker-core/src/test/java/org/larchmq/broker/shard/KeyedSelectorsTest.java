@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers with selectors and others without share a queue whose messages have a JMSXGroupID. */
@@ -130,6 +131,7 @@ class KeyedSelectorsTest extends KeyedQueue {
 
     /** Of so many returns the oldest notes are dropped, and consumers with selectors look through the queue again. */
     @Test
+    @Tag("slow")
     void aKeyStaysInOrderWhenVeryManyMessagesComeBackAtOnce() {
         persistent = false;
         int held = 66_000;

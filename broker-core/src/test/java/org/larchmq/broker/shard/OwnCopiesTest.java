@@ -3,6 +3,7 @@ package org.larchmq.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -13,6 +14,7 @@ import org.larchmq.store.io.SimulatedClock;
 import org.larchmq.store.io.SimulatedDisk;
 
 /** What the broker copies by itself does not run far ahead of a slow disk, since every confirmation waits behind it. */
+@Tag("slow")
 class OwnCopiesTest {
     private static final int MESSAGES = 400;
     private static final int BODY_BYTES = 50_000;

@@ -22,7 +22,7 @@ import org.larchmq.store.io.StoreException;
 class ShardCrashTest {
     private static final int CRASHES_PER_RUN = 6;
     private static final long SWEPT_SEED = 7;
-    private static final int SWEEP_STRIDE = Boolean.getBoolean("soak") ? 1 : 3;
+    private static final int SWEEP_STRIDE = Boolean.getBoolean("soak") ? 1 : 5;
     private static final int FEWEST_CHANGES = 50;
     private static final int SEEDS_OF_A_MUTANT = 1500;
 
@@ -40,6 +40,7 @@ class ShardCrashTest {
 
     @ParameterizedTest
     @ValueSource(longs = {147, 237, 1032, 3259, 22009, 61908, 120357})
+    @Tag("slow")
     void regressionSeedsPass(long seed) {
         for (DiskTrouble trouble : List.of(DiskTrouble.NONE, DiskTrouble.ANYWHERE)) {
             Verdict verdict = run(seed, Mutant.NONE, trouble, new CrashCounts());
@@ -48,7 +49,7 @@ class ShardCrashTest {
     }
 
     private static CrashCounts live(DiskTrouble trouble) {
-        int runs = Integer.getInteger("larchmq.shard.runs", Boolean.getBoolean("soak") ? 2_000 : 40);
+        int runs = Integer.getInteger("larchmq.shard.runs", Boolean.getBoolean("soak") ? 2_000 : 12);
         long firstSeed = Long.getLong("larchmq.shard.seed", 1);
         CrashCounts counts = new CrashCounts();
         for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
@@ -103,9 +104,10 @@ class ShardCrashTest {
         assertCaught(Mutant.FOLLOWERS_NOT_GIVEN_BACK, "J14");
     }
 
-    /** A fault at every third change of a life (each one in the soak tier): the log, space ahead, pages and the catalog all come by. */
+    /** A fault at every fifth change of a life (each one in the soak tier): the log, space ahead, pages and the catalog all come by. */
     @ParameterizedTest
     @EnumSource(Fault.class)
+    @Tag("slow")
     void noPromiseIsBrokenWhereverTheDiskFails(Fault fault) {
         CrashCounts counts = new CrashCounts();
         int life = 1; // the first one has nothing to recover

@@ -3,6 +3,7 @@ package org.larchmq.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class StarvationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void stuckMessageDoesNotStopItsPool(boolean isAcknowledgedInTheEnd) {
         int others = isAcknowledgedInTheEnd ? 5_000 : 810_000;
         int orders = client.queue("orders");

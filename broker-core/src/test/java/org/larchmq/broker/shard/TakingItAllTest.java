@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.consume.SelectorTexts;
 import org.larchmq.broker.door.BatchLimit;
@@ -24,6 +25,7 @@ class TakingItAllTest {
     private final SimulatedClock clock = new SimulatedClock();
 
     @Test
+    @Tag("slow")
     void oneMessageForManyCostlySelectorsIsEvaluatedInPieces() {
         SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), clock);
         SimulatedClient client = broker.connect();
@@ -40,6 +42,7 @@ class TakingItAllTest {
     }
 
     @Test
+    @Tag("slow")
     void oneMessageInAQueueForManyCostlySelectorsIsLookedAtInPieces() {
         SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(1), clock);
         SimulatedClient client = broker.connect();
@@ -94,6 +97,7 @@ class TakingItAllTest {
     }
 
     @Test
+    @Tag("slow")
     void partOfALargeMessageDoesNotKeepAFullDiskForEver() {
         SimulatedDisk disk = new SimulatedDisk(1).capacity(12 << 20);
         SimulatedBroker broker = SimulatedBroker.on(disk, clock);

@@ -64,7 +64,8 @@ class BackOffsTest {
         assertThat(all).hasSize((int) lastMillis + 1);
         assertThat(all.values().stream().distinct().count()).isLessThanOrEqualTo(BackOffs.MOST_TIMES);
         long longest = lastMillis / BackOffs.MOST_TIMES * 4;
-        assertThat(all).allSatisfy((offset, readyAt) -> assertThat(readyAt).isBetween(offset, offset + longest));
+        assertThat(all.entrySet())
+                .noneMatch(ready -> ready.getValue() < ready.getKey() || ready.getValue() > ready.getKey() + longest);
         ByteWriter out = new ByteWriter(1024);
         backOffs.encode(out);
         assertThat(out.size()).isLessThan(20_000);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.store.catalog.CatalogKey;
 import org.larchmq.store.io.SimulatedDisk;
@@ -80,7 +81,7 @@ class DelayedMessagesTest {
 
     @Test
     void holdsWhatASortedSetHoldsThroughAnyChangesCheckpointsAndRestarts() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= (Boolean.getBoolean("soak") ? 3 : 1); seed++) {
             Random random = new Random(seed);
             for (int step = 0; step < 120; step++) {
                 change(random);
@@ -174,6 +175,7 @@ class DelayedMessagesTest {
     }
 
     @Test
+    @Tag("slow")
     void runsOfWhichLittleIsLeftAreDissolved() {
         for (int i = 0; i < 200_000; i++) add(i % 100 == 0 ? Long.MAX_VALUE : i, false);
         while (messages.first().dueMillis() < Long.MAX_VALUE) takeOut(messages.due(Long.MAX_VALUE - 1, 4096));

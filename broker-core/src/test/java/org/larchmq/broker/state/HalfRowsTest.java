@@ -35,7 +35,7 @@ class HalfRowsTest {
         HalfRows rows = new HalfRows();
         List<Integer> slots = new ArrayList<>();
         catalog.forEach((key, record) -> rows.restore((int) key.id(), record, slots::add));
-        assertThat(slots).containsExactlyInAnyOrderElementsOf(expected.keySet());
+        assertThat(slots.stream().sorted().toList()).isEqualTo(List.copyOf(expected.keySet()));
         return rows;
     }
 

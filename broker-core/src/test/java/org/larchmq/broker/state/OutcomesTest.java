@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.MessageEntry;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
@@ -71,6 +72,7 @@ class OutcomesTest {
 
     /** The segment begins in the middle of a block, and the oldest blocks are forgotten before and after the copy. */
     @Test
+    @Tag("slow")
     void aStateFromTheLastSegmentRemembersAndForgetsTheSameIds() {
         foundCluster();
         cancel(RememberedIds.MOST + 10_000);

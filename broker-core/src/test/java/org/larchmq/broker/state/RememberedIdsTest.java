@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.OutcomeEntry.Memory;
 import org.larchmq.message.ByteReader;
@@ -69,6 +70,7 @@ class RememberedIdsTest {
     }
 
     @Test
+    @Tag("slow")
     void anIdThatIsUsedOftenIsRememberedByItsLastUse() {
         RememberedIds ids = new RememberedIds(Memory.DECIDED, "ids", 1);
         for (int use = 0; use <= BLOCK; use++) ids.add(0, 7, 1, use);

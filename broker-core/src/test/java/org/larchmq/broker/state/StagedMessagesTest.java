@@ -29,7 +29,7 @@ class StagedMessagesTest {
     @Test
     void itBehavesLikeAListOfObjects() {
         Predicate<StagedMessage> isUrgent = message -> message.priority() > 6;
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("soak") ? 100 : 20); seed++) {
             Random random = new Random(seed);
             List<StagedMessage> packed = new StagedMessages(7);
             List<StagedMessage> model = new ArrayList<>();

@@ -55,7 +55,7 @@ class CrossShardSimulationTest {
 
     @Test
     void nothingIsHalfCommittedOrReordered() {
-        long seeds = Long.getLong("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 3);
+        long seeds = Long.getLong("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 2);
         int commits = check(Long.getLong("larchmq.seed", 1), seeds);
         System.out.println(seeds + " seeds, " + commits + " cross-shard commits");
         assertThat(commits).isGreaterThan((int) seeds);
@@ -78,7 +78,7 @@ class CrossShardSimulationTest {
         }
     }
 
-    @Tag("integration")
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void simulationCatches(Mutant mutant, @TempDir Path directory) throws Exception {

@@ -3,6 +3,7 @@ package org.larchmq.broker.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.shard.SimulatedBroker;
 import org.larchmq.broker.shard.SimulatedClient;
@@ -41,6 +42,7 @@ class LargeHeadTest {
     }
 
     @Test
+    @Tag("slow")
     void manyStagedMessagesStopNeitherTheBrokerNorAStart() {
         int orders = client.queue("orders");
         int staged = 30_000;

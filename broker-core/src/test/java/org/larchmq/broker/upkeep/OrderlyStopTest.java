@@ -84,7 +84,7 @@ class OrderlyStopTest {
 
     @Test
     void aStopOnAFullDiskNeverChangesTheOrder_6_2_9() {
-        for (long roomBytes = 0; roomBytes <= 3 << 20; roomBytes += 64 << 10) {
+        for (long roomBytes = 0; roomBytes <= 3 << 20; roomBytes += Boolean.getBoolean("soak") ? 64 << 10 : 192 << 10) {
             SimulatedDisk small = new SimulatedDisk(1);
             SimulatedBroker broker = withLittleMemory(small);
             small.capacity(small.totalBytes() - small.usableBytes() + roomBytes);

@@ -2,6 +2,7 @@ package org.larchmq.broker.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 import org.larchmq.store.io.SimulatedClock;
@@ -176,6 +177,7 @@ class RelocationPaceTest {
     }
 
     @Test
+    @Tag("slow")
     void movingStopsSparingSendersBeforeTheLogHasTwiceWhatIsUnsettled() {
         grow(29);
         assertThat(isWorthItWith(15)).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.HalfRequest.Decide;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -314,6 +315,7 @@ class RelocationTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingIsLostWhereverThePowerGoes() {
         int found = 0;
         int afterSegmentsWent = 0;

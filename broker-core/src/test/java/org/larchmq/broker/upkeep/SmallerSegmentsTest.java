@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -92,6 +93,7 @@ class SmallerSegmentsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aMessageIsMovedSoThatItsSegmentCanGo(Waiting how) {
         leave(how);
         restartWithSmallSegments();

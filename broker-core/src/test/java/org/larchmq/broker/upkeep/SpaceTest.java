@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,6 +118,7 @@ class SpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void aQueueThatNobodyReadsKeepsNoMoreThanTwiceItself() {
         for (int i = 0; i < 6_000; i++) send(DestinationKind.QUEUE, "dead", i, 1_000, 0);
         fill(40 * SEGMENT_BYTES);
@@ -227,6 +229,7 @@ class SpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingIsLostWhereverThePowerGoesWhileItIsMoved() {
         int found = 0;
         int rebuilt = 0;
