@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.loop.ShardLoop;
 import org.larchmq.broker.session.BrokerDoor;
@@ -101,6 +102,7 @@ public final class Broker implements AutoCloseable {
     private ClientPorts clients;
     private Endpoint endpoint;
     private List<ProtocolPort> protocolPorts = List.of();
+    private UnaryOperator<Workplace> workplace = UnaryOperator.identity();
 
     private Broker(BrokerSettings settings, Storage storage, ClusterSettings cluster) {
         this.settings = settings;
@@ -163,7 +165,19 @@ public final class Broker implements AutoCloseable {
             List<ProtocolPort> protocolPorts,
             StartListener starting)
             throws BrokerStartException {
+        return start(settings, cluster, protocolPorts, starting, UnaryOperator.identity());
+    }
+
+    /** @param workplace lets a test replace the clock and the timers of a cluster member */
+    static Broker start(
+            BrokerSettings settings,
+            Optional<ClusterSettings> cluster,
+            List<ProtocolPort> protocolPorts,
+            StartListener starting,
+            UnaryOperator<Workplace> workplace)
+            throws BrokerStartException {
         Broker broker = new Broker(settings, new Storage.OnDisk(settings.dataDirectory()), cluster.orElse(null));
+        broker.workplace = workplace;
         broker.protocolPorts = List.copyOf(protocolPorts);
         return start(broker, starting);
     }
@@ -270,7 +284,7 @@ public final class Broker implements AutoCloseable {
         endpoint = newEndpoint();
         Workplace place = new Workplace(
                 disk, Clock.system(), Randomness.secure(), loop, flushThread, checkpointThread, spaceThread);
-        node = new ClusterNode(settings, cluster, place, shardLoop, endpoint, host);
+        node = new ClusterNode(settings, cluster, workplace.apply(place), shardLoop, endpoint, host);
         node.join(clients, directory, VERSION);
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -355,6 +356,7 @@ class EndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void whatAClientHeldAtAnOrderlyStopIsFlaggedHoweverLateItsConnectionCloses_3_4_7() throws Exception {
         CompletableFuture<EventExecutor> shardLoop = new CompletableFuture<>();
         CompletableFuture<Void> stopped = new CompletableFuture<>();

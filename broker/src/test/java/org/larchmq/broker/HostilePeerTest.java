@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -54,7 +55,7 @@ class HostilePeerTest {
 
     @Test
     void framesThatComeBeforeWelcomeWaitUntilTheClientIsKnown() throws Exception {
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < (Boolean.getBoolean("soak") ? 100 : 15); round++) {
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 RawClient client = new RawClient(broker.port());
@@ -90,6 +91,7 @@ class HostilePeerTest {
     }
 
     @Test
+    @Tag("slow")
     void whoSendsOnWhileItsPasswordIsCheckedIsRefused() throws Exception {
         try (RawClient flooding = new RawClient(broker.port())) {
             flooding.hello("", "late", "x");

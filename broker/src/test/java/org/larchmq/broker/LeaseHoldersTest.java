@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -82,6 +83,7 @@ class LeaseHoldersTest {
     }
 
     @Test
+    @Tag("slow")
     void theLeaseOfASilentClientEndsByItself() throws Exception {
         try (RawClient client = clientOfLeader(200)) {
             EndpointTest.holdOne(client, "orders");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -75,6 +76,7 @@ class ServingTest {
     }
 
     @Test
+    @Tag("slow")
     void whoHasWaitedInVainIsToldWhatIsMissing() throws Exception {
         broker.endpoint().serve(NOBODY);
         try (RawClient client = new RawClient(broker.port())) {

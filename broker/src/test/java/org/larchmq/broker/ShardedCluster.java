@@ -1,5 +1,6 @@
 package org.larchmq.broker;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,6 @@ import org.larchmq.protocol.connection.ProtocolPort;
 /** Real brokers of several shards in this JVM, on free loopback ports. A restarted broker gets new ports. */
 public final class ShardedCluster implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
-    private static final BrokerSettings.Store SMALL_STORE =
-            new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 20, 8 << 20, 1 << 20, 1 << 20, 5_000, 8 << 20, 0);
 
     private final Path directory;
     private final UnaryOperator<BrokerSettings> customizer;
@@ -125,12 +124,12 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Starts a broker with this cluster's settings. The caller closes it. */
     public Broker startBroker(Path data, ClusterSettings cluster) throws BrokerStartException {
-        return Broker.start(customizer.apply(settings(data)), Optional.of(cluster), protocolPorts.get(), port -> {});
-    }
-
-    static BrokerSettings settings(Path data) {
-        BrokerSettings defaults = BrokerSettings.defaults(data);
-        return defaults.with(defaults.network().withPort(0)).with(SMALL_STORE);
+        return Broker.start(
+                customizer.apply(TestSettings.small(data)),
+                Optional.of(cluster),
+                protocolPorts.get(),
+                port -> {},
+                cluster.bootstrap() && !Files.exists(data) ? PromptElection::in : UnaryOperator.identity());
     }
 
     private Stream<Broker> running() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class ShardsTest {
     }
 
     @Test
+    @Tag("slow")
     void aShardRestartsWithoutMainAndStopsWhenRemoved() {
         cluster.stop("main");
         cluster.stop("b");
@@ -89,7 +91,7 @@ class ShardsTest {
         assertThatThrownBy(() ->
                         cluster.startBroker(data, new ClusterSettings("test", true, List.of(), 0, 1, 8).withShard("d")))
                 .hasMessageContaining("add --seed");
-        BrokerSettings other = ShardedCluster.settings(data).with(DestinationSettings.MAX_DELIVERIES, "2");
+        BrokerSettings other = TestSettings.small(data).with(DestinationSettings.MAX_DELIVERIES, "2");
         assertThatThrownBy(() -> Broker.startMember(other, fitting, port -> {}))
                 .hasMessageContaining("start it with redelivery.maxDeliveries=");
 

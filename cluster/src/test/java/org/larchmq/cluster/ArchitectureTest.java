@@ -9,10 +9,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.larchmq.cluster");
 
@@ -33,12 +35,12 @@ class ArchitectureTest {
                 .andShould()
                 .onlyAccessClassesThat()
                 .haveNameNotMatching("java\\.lang\\.(Thread.*|System|Runtime|Process.*)")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("org.larchmq.cluster.(*)..").should().beFreeOfCycles().check(classes);
+        slices().matching("org.larchmq.cluster.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
@@ -49,7 +51,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideOutsideOfPackage("org.jgroups..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -67,7 +69,7 @@ class ArchitectureTest {
                 return "top-level classes";
             }
         };
-        slices().assignedFrom(topLevelClasses).should().beFreeOfCycles().check(classes);
+        slices().assignedFrom(topLevelClasses).should().beFreeOfCycles().check(CLASSES);
     }
 
     /** Simulations run everything else. */
@@ -81,6 +83,6 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .haveNameNotMatching("io.netty.*|.*[.](Links|Group|NameService)")
-                .check(classes);
+                .check(CLASSES);
     }
 }

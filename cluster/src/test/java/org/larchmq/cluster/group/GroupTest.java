@@ -23,6 +23,7 @@ import org.jgroups.stack.IpAddress;
 import org.jgroups.util.SeqnoList;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.cluster.link.MutualTls;
@@ -53,6 +54,7 @@ class GroupTest {
     }
 
     @Test
+    @Tag("slow")
     void membersSeeEachOtherComeAndGoOverTls(@TempDir Path directory) throws IOException {
         TlsFiles files = SelfSigned.write(directory, List.of("127.0.0.1"), 1);
         MutualTls tls = new MutualTls(files, List.of());

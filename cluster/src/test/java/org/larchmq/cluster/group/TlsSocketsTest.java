@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.larchmq.tls.SelfSigned;
 
 /** JGroups has one thread that accepts connections, and one that sends to all members: no peer may keep them. */
 @Timeout(120)
+@Tag("slow")
 class TlsSocketsTest {
     private MutualTls tls;
     private TlsSockets sockets;

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 
+@Tag("slow")
 class CertificateRenewalTest {
     @TempDir
     private Path directory;

@@ -119,7 +119,7 @@ class MessageCodecTest {
     @Test
     void anyBytesAreAMessageOrRefused() {
         int taken = 0;
-        for (int i = 0; i < 200_000; i++) {
+        for (int i = 0; i < (Boolean.getBoolean("soak") ? 200_000 : 20_000); i++) {
             ByteBuffer bytes;
             if (i % 4 == 0) {
                 byte[] noise = new byte[random.nextInt(160)];

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void anonymousLoginsThatAReloadChangesOnOneBrokerAreReportedEachTime() {
         TestMember first = first();
         TestMember second = start(Options.joining(first));
@@ -247,6 +249,7 @@ class BadInputTest {
 
     /** What is left of its log says that it is the only voter. */
     @Test
+    @Tag("slow")
     void theFirstBrokerDoesNotLeadAloneWhenDamageHasCostItTheNamesOfTheOthers() {
         TestMember first = first();
         long aloneUpTo = Long.parseLong(first.answer("status").replaceAll("(?s).*logEnd=(\\d+).*", "$1"));
@@ -282,6 +285,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestoredBackupDoesNotRemoveTheBrokersThatStillRun() {
         TestMember[] three = three();
         three[0].decided("upgrade"); // is answered when the change of voters is committed

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ class BrokenPeerTest {
     /** No log can go on so far above its last epoch, and a replica never takes an epoch back. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aPeerThatNamesAnEpochFarAheadIsCutOffAndNotBelieved(boolean asNews) {
         try (SaidInLog log = new SaidInLog();
                 TestMembers members = new TestMembers()) {

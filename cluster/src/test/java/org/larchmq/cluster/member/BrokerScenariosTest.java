@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
@@ -22,6 +23,7 @@ import org.larchmq.store.log.ReplicaLog;
  * One story for each rule that a broker must keep beside the quorum's. With the broker as it is, the story ends well; with a
  * {@link BrokerMutant} that breaks the rule, it ends in a violation.
  */
+@Tag("slow")
 class BrokerScenariosTest {
     @TempDir
     Path directory;

@@ -3,6 +3,7 @@ package org.larchmq.cluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,11 +16,17 @@ import org.larchmq.checker.HistoryRecord;
 class BrokersInStormsTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", Boolean.getBoolean("soak") ? 10_000 : 100);
     private static final long FIRST = Long.getLong("simulation.first", 1);
-    private static final int REPLAYED_SEEDS = Boolean.getBoolean("soak") ? 50 : 8;
+    private static final int REPLAYED_SEEDS = Boolean.getBoolean("soak") ? 50 : 2;
     /** So many seeds meet everything that is counted. */
     private static final int ENOUGH_SEEDS = 100;
 
     @Test
+    void noPromiseIsBrokenInASampleOfStorms() {
+        BrokerSimulation.check(ENOUGH_SEEDS + 1, 8);
+    }
+
+    @Test
+    @Tag("slow")
     void noPromiseIsBrokenWhoeverLeads() {
         BrokerSimulation simulation = new BrokerSimulation(FIRST, SEEDS);
         System.out.print(simulation);
@@ -31,6 +38,7 @@ class BrokersInStormsTest {
     @ValueSource(
             longs = {438, 915, 1451, 1486, 1627, 1970, 5444, 6607, 7807, 8706, 11279, 11709, 16963, 19858, 23690, 42954
             })
+    @Tag("slow")
     void regressionSeedsPass(long seed) {
         BrokerSimulation.check(seed, 1);
     }

@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.cluster.group.GroupSettings;
@@ -40,6 +41,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterDoesWithoutJGroups() {
         var broken = new GroupSettings(0, "jdbc:nothing:here", "", Password.NONE);
         try (SaidInLog log = new SaidInLog()) {
@@ -52,6 +54,7 @@ class DiscoveryTest {
 
     /** Two databases keep the channels apart, as a blocked port does. */
     @Test
+    @Tag("slow")
     void aConnectedBrokerThatJGroupsDoesNotReachIsNamed() {
         try (SaidInLog log = new SaidInLog()) {
             TestMember first = members.start(Options.first(), with(database("one"), true));
@@ -73,6 +76,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void bootstrapMakesNoSecondClusterWhileASeedReadsItsLog() {
         TestMember stopped = members.start(Options.first(), Extras.NONE);
         stopped.close();
@@ -121,6 +125,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void shardsWithoutSeedsFindEachOthersLeadersThroughJGroups() {
         Extras discovered = with(database("shards"), true);
         TestMember main = members.start(Options.first(), discovered);

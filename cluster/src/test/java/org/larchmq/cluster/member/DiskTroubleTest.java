@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.cluster.disk.QuorumFile;
@@ -61,6 +62,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aVoterWithoutItsProofOfFlushesDoesNotCount() {
         TestMember voter = stoppedVoter();
         voter.options.disk().delete(PROOF);
@@ -74,6 +76,7 @@ class DiskTroubleTest {
 
     /** The sector holds the header and all entries of this short log, so the checkpoint is of no use. */
     @Test
+    @Tag("slow")
     void aVoterWhoseFirstSectorIsZeroedGetsItsLogAgain() {
         TestMember first = members.start(Options.first(), Extras.NONE);
         TestMember second = members.start(Options.joining(first), Extras.NONE);
@@ -100,6 +103,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aVoterWhoseOtherFilesBeginWithGarbageFollowsAgain() {
         TestMember first = members.start(Options.first(), Extras.NONE);
         members.start(Options.joining(first), Extras.NONE);
@@ -139,6 +143,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aVoterThatHasLostItsVotesIsToldToReplaceItsDisk() {
         Disk disk = stoppedVoter().options.disk();
         try (DiskFile votes = disk.open("cluster/quorum", false)) {
@@ -148,6 +153,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplicaThatIsRecoveredWithoutItsProofOfFlushesLeads() {
         TestMember voter = stoppedVoter();
         Disk disk = voter.options.disk();
@@ -180,6 +186,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aRepairedReplicaStartsOnlyAsANewClusterAndIsCopied() throws Exception {
         TestMember first = members.start(Options.first(), Extras.NONE);
         first.awaitStatus("answers=leader");
@@ -244,6 +251,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aFormerLeaderThatCannotOpenItsStoreAgainEnds() {
         AtomicBoolean isRefused = new AtomicBoolean();
         StoreException refusal = new StoreException(StoreError.TOO_MANY_OPEN_FILES, PROOF, 0, "none is left", null);
@@ -259,6 +267,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("slow")
     void aStartFailsWhenTheEndOfTheLogCannotBeRead() throws Exception {
         TestMember voter = stoppedVoter();
         for (String name : voter.options.disk().list("catalog"))
@@ -284,6 +293,7 @@ class DiskTroubleTest {
 
     /** Two of three are there, and they will never elect anybody. */
     @Test
+    @Tag("slow")
     void anElectionThatNeedsABrokerThatIsAwaySaysSo() {
         TestMember first = members.start(Options.first(), Extras.NONE);
         TestMember second = members.start(Options.joining(first), Extras.NONE);

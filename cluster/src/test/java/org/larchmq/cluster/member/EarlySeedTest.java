@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.link.News;
@@ -68,6 +69,7 @@ class EarlySeedTest {
 
     /** The seed cannot tell the settings of the cluster while its store is closed. */
     @Test
+    @Tag("slow")
     void aBrokerWithOtherSettingsIsRefusedAllTheSame() throws Exception {
         CompletableFuture<Void> founds = new CompletableFuture<>();
         CompletableFuture<Void> seedOpens = new CompletableFuture<>();

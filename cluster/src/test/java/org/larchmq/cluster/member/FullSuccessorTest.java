@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -12,6 +13,7 @@ import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.MemoryDisk;
 
 /** A leader whose disk is full hands over to any broker that has room, so that one must not hand back. */
+@Tag("slow")
 class FullSuccessorTest {
     private static final long DISK_BYTES = 1L << 30;
 

@@ -3,11 +3,13 @@ package org.larchmq.cluster.member;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
 
 /** The broker that is to lead dies in the middle of a planned move, and no majority is left. */
+@Tag("slow")
 class LostSuccessorTest {
     @AutoClose
     private final TestMembers members = new TestMembers();

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.journal.EntryKinds;
 import org.larchmq.cluster.member.TestMember.Extras;
@@ -14,6 +15,7 @@ import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 
 /** Damage has taken the entry that added the second broker from both logs. Only the quorum files remember it. */
+@Tag("slow")
 class LostVotersTest {
     private static final Extras THIS_VERSION = Extras.ofLevel(EntryKinds.featureLevel());
 

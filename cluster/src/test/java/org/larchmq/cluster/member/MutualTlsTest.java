@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.cluster.link.Question;
@@ -79,6 +80,7 @@ class MutualTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutAListOnlyTheSameNamesAreMembers() throws Exception {
         TestMember first = members.start(Options.first(), Extras.of(one));
         members.start(Options.joining(first), Extras.of(one));
@@ -96,6 +98,7 @@ class MutualTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void strangersDoNotDisplaceMembers() throws IOException {
         TestMember first = members.start(Options.first(), with(one));
         members.start(Options.joining(first), with(two));
@@ -110,6 +113,7 @@ class MutualTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyAMembersCertificateAddsAShard() throws Exception {
         TestMember main = members.start(Options.first(), with(one));
         TestMember shard = members.beginShard("b", Options.joining(main), with(two));

@@ -3,11 +3,13 @@ package org.larchmq.cluster.member;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
 
 /** Brokers are started again at other addresses, and have only their logs to find each other. */
+@Tag("slow")
 class NewAddressTest {
     @AutoClose
     private final TestMembers members = new TestMembers();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.disk.QuorumFile;
 import org.larchmq.cluster.member.TestMember.Extras;
@@ -19,6 +20,7 @@ import org.larchmq.store.io.MemoryDisk;
  * A broker has confirmed messages after its data directory was copied, and was stopped then. The third broker lacks those
  * messages and is stopped, too. Only the witness still runs, so nobody leads.
  */
+@Tag("slow")
 class OlderCopyTest {
     @AutoClose
     private final TestMembers members = new TestMembers();

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.link.Card;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -81,6 +82,7 @@ class OperatingTest {
 
     /** The successor asks for the vote while the store of the old leader is being opened again. */
     @Test
+    @Tag("slow")
     void leadershipMovesWhenTheOldLeadersVoteIsNeeded() {
         members.add(TestMember.started(Options.first()));
         members.add(TestMember.started(Options.joining(members.get(0))));
@@ -119,6 +121,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatIsRemovedHandsOverFirst() throws Exception {
         startThree();
         String id = members.get(0).id();
@@ -138,6 +141,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aStopDuringAMoveIsInOrder() throws Exception {
         startThree();
         TestMember first = members.get(0);
@@ -148,6 +152,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aHandOverOutlastsASlowLastFlush() {
         AtomicBoolean wasSlow = new AtomicBoolean();
         TestMember first = startThree(path -> {
@@ -172,6 +177,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aHandOverThatOthersHaveTakenHasKeptEverything() throws Exception {
         startThree();
         TestMember first = leader();
@@ -180,6 +186,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aHandOverThatOutlastsTheLeaseReportsItsLoss() throws Exception {
         try (SaidInLog log = new SaidInLog()) {
             assertThat(stopWhileTheOthersGo(false)).isFalse();
@@ -220,6 +227,7 @@ class OperatingTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderWhoseDiskHangsLeavesOfficeAfterAMoveAndSendsClientsToEachLaterLeader() {
         AtomicBoolean hangs = new AtomicBoolean();
         CompletableFuture<Void> stuck = new CompletableFuture<>();

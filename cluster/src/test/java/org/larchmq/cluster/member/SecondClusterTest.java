@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class SecondClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedMayHaveANameThatItsCertificateLacks(@TempDir Path directory) throws IOException {
         TlsFiles tls = SelfSigned.write(directory, List.of("127.0.0.1"), 1);
         TestMember running = members.start(Options.first(), Extras.of(tls));
@@ -75,6 +77,7 @@ class SecondClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeftoverFlagIsReportedAndAWipedBrokerStopsOnMeetingItsCluster() throws Exception {
         TestMember a = members.start(Options.first(), Extras.NONE);
         TestMember b = members.start(Options.joining(a), Extras.NONE);
@@ -100,6 +103,7 @@ class SecondClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void afterTheLossOfTwoDisksTheStatusNamesRecover() {
         TestMember a = members.start(Options.first(), Extras.NONE);
         TestMember b = members.start(Options.joining(a), Extras.NONE);

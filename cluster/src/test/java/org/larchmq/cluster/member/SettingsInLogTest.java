@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.cluster.member.TestMember.Extras;
 import org.larchmq.cluster.member.TestMember.Options;
@@ -65,6 +66,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatDiffersSaysSoAndGivesWay() {
         start(3);
         running.forEach(member -> member.letAnyoneIn(false));
@@ -80,6 +82,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatDemandsALoginDoesNotGiveWayToOneThatLetsAnyoneIn() {
         TestMember strict = start(3);
         strict.letAnyoneIn(false);
@@ -99,6 +102,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aRollingChangeEndsWhenTheLastVoterHasTheNewValue() throws Exception {
         TestMember last = start(3);
         restart(1, 3, NEW_BYTES);
@@ -131,6 +135,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aVoterIsNotReplacedWhileThereAreTooMany() throws Exception {
         start(2);
         restart(1, 1, OLD_BYTES);
@@ -151,6 +156,7 @@ class SettingsInLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestoredBackupHasTheSettingsOfItsFirstBroker() {
         TestMember original = start(2);
         Disk copy = new MemoryDisk(1L << 30);

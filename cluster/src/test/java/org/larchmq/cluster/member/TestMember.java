@@ -60,6 +60,7 @@ final class TestMember implements Front, AutoCloseable {
     private final Loop shardLoop = new Loop();
     private final CompletableFuture<Void> joined;
     private final Member member;
+    private final boolean isFounder;
     private volatile ShardRuntime serving;
     private volatile Consumer<Standing> sendsClientsOn = standing -> {};
     private volatile int brokersNamedToClients;
@@ -161,6 +162,7 @@ final class TestMember implements Front, AutoCloseable {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+        isFounder = isFirst && options.seeds().isEmpty() && !Directory.isMember(options.disk());
         joined = member.begin();
     }
 
@@ -235,12 +237,15 @@ final class TestMember implements Front, AutoCloseable {
         }
     }
 
+    /** The founder of a cluster also leads on return. */
     void awaitJoined() {
         try {
             joined.get(60, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+        // A broker that connects before the first commit would have to wait a second for the next report.
+        if (isFounder) await("the founder leads", this::leads);
     }
 
     boolean hasJoinedOrFailed() {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.MemoryDisk;
 
 /** A command or a stop comes while the cluster is in the middle of something else. */
+@Tag("slow")
 class TwoThingsAtOnceTest {
     @AutoClose
     private final TestMembers members = new TestMembers();

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,6 +39,7 @@ class QuorumSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void cruelStormsFindFaultsThatNeedDamageAndAChangeOfVoters() {
         List<Supplier<Rules>> mutants = List.of(MutantRules::forgetsLostVoters, MutantRules::passesOverRemovedVoter);
         for (Supplier<Rules> rules : mutants) {
@@ -72,10 +74,13 @@ class QuorumSimulationTest {
 
     /** The storms are rough enough to find planted faults, too; {@code -Dsimulation.mutants=N} gives each so many seeds. */
     @Test
+    @Tag("slow")
     void stormsFindPlantedFaults() {
         int seeds = Integer.getInteger("simulation.mutants", 60);
         List<String> found = new ArrayList<>();
+        boolean triesAll = Boolean.getBoolean("soak") || System.getProperty("simulation.mutants") != null;
         mutants().forEach((name, storms) -> {
+            if (!triesAll && found.size() > 2) return;
             long seed = firstFound(seeds, storms);
             System.out.println(name + ": " + (seed < 0 ? "not found in " + seeds + " seeds" : "seed " + seed));
             if (seed >= 0) found.add(name);
