@@ -10,12 +10,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.protocol.net.LoopTasks;
 import org.larchmq.protocol.net.NextTurn;
 
+@Tag("slow")
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.larchmq.protocol");
 
@@ -44,7 +46,7 @@ class ArchitectureTest {
                         "com.sun.management",
                         "java..",
                         "org.jspecify..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     /** Another protocol can use it as it is. */
@@ -56,7 +58,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.larchmq.protocol.larch", "org.larchmq.wire")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -75,6 +77,6 @@ class ArchitectureTest {
                         "a task is given to an event loop",
                         (JavaMethodCall call) -> tasks.contains(call.getName())
                                 && call.getTargetOwner().isAssignableTo(EventExecutorGroup.class)))
-                .check(classes);
+                .check(CLASSES);
     }
 }

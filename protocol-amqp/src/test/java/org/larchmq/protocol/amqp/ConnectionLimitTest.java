@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.protonj2.types.transport.Attach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class ConnectionLimitTest {
 
     /** Qpid JMS authenticates at once, but sends open only when the connection is first used. */
     @Test
+    @Tag("slow")
     void authenticatedConnectionOutlivesTheHandshakeTimeout(@TempDir Path directory) throws Exception {
         var network = new BrokerSettings.Network("127.0.0.1", 0, 1, 10, 4_000, 30_000, 1 << 20, 0);
         try (Broker broker = Broker.start(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.ShardedCluster;
 
-@Tag("soak")
+@Tag("slow")
 @Timeout(180)
 class DeduplicationFailoverTest {
     @Test

@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.larchmq.broker.Broker;
 import org.larchmq.cluster.member.ClusterSettings;
 
 @Timeout(120)
+@Tag("slow")
 class RelayTest {
     private Broker leader;
     private Broker follower;

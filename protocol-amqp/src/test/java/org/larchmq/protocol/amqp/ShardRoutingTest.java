@@ -33,6 +33,7 @@ import org.apache.qpid.protonj2.types.transport.Close;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -407,6 +408,7 @@ class ShardRoutingTest {
     }
 
     @Test
+    @Tag("slow")
     void lostShardEndsOnlyTheConnectionsThatDependOnIt() throws Exception {
         JMSContext idle = qpid("b", "");
         Queue queue = idle.createQueue("keyed.outage");

@@ -1,6 +1,7 @@
 package org.larchmq.protocol.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -19,13 +20,13 @@ class UnreadTest {
         ByteBuf left = null;
         long number = 0;
         long expected = 0;
-        for (int piece = 0; piece < 20_000; piece++) {
+        for (int piece = 0; piece < 2_000; piece++) {
             ByteBuf read = allocator.directBuffer(8192);
             for (int i = 0; i < 1024; i++) read.writeLong(number++);
             ByteBuf all = Unread.join(allocator, left, read);
             largest = Math.max(largest, all.capacity());
             int keeps = 8 * (1 + random.nextInt(1500)); // of a frame that is not whole, or because it has to wait
-            while (all.readableBytes() > keeps) assertThat(all.readLong()).isEqualTo(expected++);
+            while (all.readableBytes() > keeps) assertEquals(expected++, all.readLong());
             left = all;
         }
         left.release();

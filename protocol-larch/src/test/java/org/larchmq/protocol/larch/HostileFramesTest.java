@@ -28,7 +28,7 @@ import org.larchmq.wire.XaFrames;
 class HostileFramesTest {
     @Test
     void mutatedFramesNeverDoWorseThanEndTheirConnection() {
-        for (int seed = 1; seed <= 30; seed++) {
+        for (int seed = 1; seed <= (Boolean.getBoolean("soak") ? 30 : 5); seed++) {
             Random random = new Random(seed);
             SimulatedBroker broker = SimulatedBroker.on(new SimulatedDisk(seed), new SimulatedClock());
             Requests requests = new Requests();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.settings.Authenticator;
@@ -33,6 +34,7 @@ import org.larchmq.wire.FrameType;
  * connections that end at any point: whatever they do ends at most their connection, and afterwards a client that keeps
  * to the rules is served, also after a restart.
  */
+@Tag("slow")
 class HostileSequenceTest {
     private static final int SEEDS =
             Integer.getInteger("larchmq.hostileSeeds", Boolean.getBoolean("soak") ? 1_500 : 500);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.shard.Reply;
@@ -56,6 +57,7 @@ class OpenObjectsTest {
     }
 
     @Test
+    @Tag("slow")
     void hogsAreRefusedWhileAModestClientIsServedAndTheirEndFreesEverything() {
         assertThatThrownBy(this::declareHalfOfTheHeap).hasMessageContaining("no memory for more sending sessions");
         SimulatedClient modest = broker.connect();

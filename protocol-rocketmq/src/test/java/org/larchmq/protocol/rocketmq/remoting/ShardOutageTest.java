@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.larchmq.protocol.rocketmq.RocketMqSettings;
 import org.larchmq.routing.SlotTable;
 
 @Timeout(120)
+@Tag("slow")
 class ShardOutageTest {
     @Test
     void sendsToAnUnavailableShardDoNotBlockOtherTopics(@TempDir Path directory) throws IOException {
