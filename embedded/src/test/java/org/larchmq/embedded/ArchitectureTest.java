@@ -5,10 +5,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.larchmq.embedded");
 
@@ -20,7 +22,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.junit..", "org.larchmq.embedded.junit..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -36,6 +38,6 @@ class ArchitectureTest {
                         "org.larchmq.broker.delivery..",
                         "org.larchmq.broker.journal..",
                         "io.netty..")
-                .check(classes);
+                .check(CLASSES);
     }
 }

@@ -14,6 +14,7 @@ import jakarta.jms.Session;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,7 @@ class EmbeddedLarchMQTest {
     }
 
     @Test
+    @Tag("slow")
     void moreThanItsCapacityIsRefused() throws Exception {
         try (EmbeddedLarchMQ broker =
                         EmbeddedLarchMQ.builder().capacity(16 << 20).start();

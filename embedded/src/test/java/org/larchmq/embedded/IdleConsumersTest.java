@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,7 @@ class IdleConsumersTest {
 
     @ParameterizedTest
     @CsvSource({"LISTENER, 0", "LISTENER, 8", "TRANSACTED_LISTENER, 20", "SHARED_SUBSCRIBER, 20", "RECEIVER, 20"})
+    @Tag("slow")
     void fourConsumersShareABacklog(Kind kind, int groups) throws Exception {
         send(kind, 200, groups);
         var shares = new AtomicIntegerArray(4);
@@ -129,6 +131,7 @@ class IdleConsumersTest {
     }
 
     @Test
+    @Tag("slow")
     void steadyTrafficDoesNotHideAStuckConsumer() throws Exception {
         send(Kind.LISTENER, 2, 2);
         startStuck(Kind.LISTENER, message -> {});

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
@@ -114,6 +115,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void anExpiredCertificateIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
         TlsFiles expired = SelfSigned.write(directory.resolve("expired"), List.of("localhost"), -5, 2);
         try (Broker late = start(expired, ClientCertificates.NO)) {
@@ -122,6 +124,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCertificateThatIsNotValidYetIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
         TlsFiles future = SelfSigned.write(directory.resolve("future"), List.of("localhost"), 5, 2);
         try (Broker early = start(future, ClientCertificates.NO)) {
@@ -130,6 +133,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void anExpiredCertificateOfAClientIsRefusedAlthoughItIsTrustedDirectly() throws Exception {
         TlsFiles expired = SelfSigned.write(directory.resolve("former"), List.of("former"), -5, 2);
         String both = Files.readString(others.certificate()) + Files.readString(expired.certificate());
@@ -171,6 +175,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void anRsaCertificateIsTrustedThroughItsChain() throws Exception {
         TlsFiles signed = SignedChain.write(directory.resolve("signed"));
         try (Broker rsa = start(signed, ClientCertificates.NO)) {

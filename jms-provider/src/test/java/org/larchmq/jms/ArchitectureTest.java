@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.larchmq.scram.SaltedPasswords;
 
+@Tag("slow")
 class ArchitectureTest {
     private static final String INTERNAL = "org.larchmq.jms.internal.";
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -210,6 +212,12 @@ class ArchitectureTest {
                 .haveRawType(SaltedPasswords.class)
                 .should()
                 .notBeStatic()
-                .check(new ClassFileImporter().importPackages("org.larchmq.jms", "org.larchmq.scram"));
+                .check(CLASSES);
+        fields().that()
+                .haveRawType(SaltedPasswords.class)
+                .should()
+                .notBeStatic()
+                .allowEmptyShould(true)
+                .check(new ClassFileImporter().importPackages("org.larchmq.scram"));
     }
 }

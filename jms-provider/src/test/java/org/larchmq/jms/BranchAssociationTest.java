@@ -17,7 +17,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.checker.waiting.Await;
 
 /** Sessions suspend, resume and join XA branches. */
@@ -162,8 +162,7 @@ class BranchAssociationTest extends XaFixture {
 
     @Test
     void aResourceOfAnotherBrokerIsAnother(@TempDir Path elsewhere) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(elsewhere);
-        try (Broker other = Broker.start(settings.with(settings.network().withPort(0)));
+        try (Broker other = Broker.start(TestSettings.small(elsewhere));
                 XAConnection there =
                         new LarchXAConnectionFactory("tcp://localhost:" + other.port()).createXAConnection()) {
             XAResource here = connect().createXASession().getXAResource();

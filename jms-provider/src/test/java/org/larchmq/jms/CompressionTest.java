@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.checker.waiting.Await;
@@ -62,7 +63,7 @@ class CompressionTest {
     }
 
     private void startBroker(int permitted) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data)
+        BrokerSettings settings = TestSettings.small(data)
                 .with(DestinationSettings.MAX_DELIVERIES, "3")
                 .with(DestinationSettings.REDELIVERY_DELAYS, "0")
                 .with(BrokerSettings.Network.DEFAULT.withPort(0).withCompression(permitted));
@@ -399,7 +400,7 @@ class CompressionTest {
             wire.refuse();
             int port = broker.port();
             broker.close();
-            BrokerSettings settings = BrokerSettings.defaults(data)
+            BrokerSettings settings = TestSettings.small(data)
                     .with(BrokerSettings.Network.DEFAULT.withPort(port).withCompression(Compression.NONE));
             broker = Broker.start(settings);
             wire.heal();

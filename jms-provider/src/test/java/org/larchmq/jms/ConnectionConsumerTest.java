@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.checker.waiting.Await;
 import org.larchmq.jms.spi.LendingConsumer;
 
@@ -58,8 +58,7 @@ class ConnectionConsumerTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
         connection.start();
         sender = connection.createSession();

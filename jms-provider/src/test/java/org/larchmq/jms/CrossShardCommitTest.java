@@ -186,6 +186,7 @@ class CrossShardCommitTest {
 
     @ParameterizedTest
     @MethodSource("moments")
+    @Tag("slow")
     void theShardsFinishWhatADeadClientLeaves(Step step, boolean isAfter) throws Exception {
         Session session =
                 started(new LarchConnectionFactory(url).createConnection()).createSession(Session.SESSION_TRANSACTED);
@@ -200,7 +201,7 @@ class CrossShardCommitTest {
         else assertThat(failure).isInstanceOf(TransactionRolledBackException.class);
     }
 
-    @Tag("integration")
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("momentsAndShards")
     void commitReportsTheOutcomeWhenAConnectionIsLost(Step step, boolean isAfter, String victim) throws Exception {
@@ -474,7 +475,7 @@ class CrossShardCommitTest {
         assertThat(resource.prepare(xid(1))).isEqualTo(XAResource.XA_RDONLY);
     }
 
-    @Tag("integration")
+    @Tag("slow")
     @Test
     void aClusterGainsAShardDuringABranch(@TempDir Path directory) throws Exception {
         try (var growing = ShardedCluster.start(directory, "main");

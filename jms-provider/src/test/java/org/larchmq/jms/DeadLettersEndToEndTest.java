@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.extension.DeadLetter;
@@ -42,10 +43,10 @@ class DeadLettersEndToEndTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data)
+        BrokerSettings settings = TestSettings.small(data)
                 .with(DestinationSettings.MAX_DELIVERIES, "3")
                 .with(DestinationSettings.REDELIVERY_DELAYS, "0");
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(settings);
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
         connection.setClientID("shop");
         connection.start();

@@ -22,11 +22,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 
 /** Delivery delay over TCP, Jakarta Messaging 3.1 section 7.9: never early, at most a second late. */
 @Timeout(120)
@@ -42,8 +43,7 @@ class DeliveryDelayTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port() + "?requestTimeout=20s")
                 .createConnection();
         connection.start();
@@ -76,6 +76,7 @@ class DeliveryDelayTest {
     }
 
     @Test
+    @Tag("slow")
     void theDeliveryTimeIsTheTimeOfSendingAndTheDelayOnBothSides_3_4_13() throws Exception {
         Queue queue = session.createQueue("orders");
         MessageConsumer consumer = session.createConsumer(queue);
@@ -136,6 +137,7 @@ class DeliveryDelayTest {
     }
 
     @Test
+    @Tag("slow")
     void delayedMessagesSurviveARestartAmongManyOthersAndComeInTime() throws Exception {
         Queue queue = session.createQueue("orders");
         MessageProducer producer = session.createProducer(queue);

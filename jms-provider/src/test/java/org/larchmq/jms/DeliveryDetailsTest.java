@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.extension.LarchMessages;
 
 /** With the option deliveryDetails, a message says where it stands in its queue and when it was stored. */
@@ -38,8 +38,7 @@ class DeliveryDetailsTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         String uri = "tcp://localhost:" + broker.port();
         plain = new LarchConnectionFactory(uri).createContext();
         LarchConnectionFactory factory = new LarchConnectionFactory(uri + "?deliveryDetails=true");

@@ -28,12 +28,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.checker.waiting.Await;
 import org.larchmq.jms.extension.LarchExtensions;
@@ -60,7 +62,7 @@ class FailoverTest {
     }
 
     private Broker startBroker(int port) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         return Broker.start(settings.with(settings.network().withPort(port)));
     }
 
@@ -323,6 +325,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 12})
+    @Tag("slow")
     void aTransactionThatOutgrowsTheClientDuringAnOutageWaitsForTheConnection(int messages) throws Exception {
         Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
         Queue queue = session.createQueue("q");

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** XA branches meet a closed or lost connection, a restart, or a timeout. */
@@ -83,6 +84,7 @@ class InterruptedBranchesTest extends XaFixture {
     }
 
     @Test
+    @Tag("slow")
     void aBranchThatTakesTooLongIsRolledBack() throws Exception {
         XASession session = connect().createXASession();
         send(session, "in", "a");
@@ -181,6 +183,7 @@ class InterruptedBranchesTest extends XaFixture {
     }
 
     @Test
+    @Tag("slow")
     void aReaperAndAReceiverAtOnceLoseNoMessage() throws Exception {
         XASession session = connect().createXASession();
         XAResource resource = session.getXAResource();

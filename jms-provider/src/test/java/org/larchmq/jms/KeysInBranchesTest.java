@@ -10,6 +10,7 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A key waits for the XA branch that has received one of its messages. */
@@ -49,6 +50,7 @@ class KeysInBranchesTest extends XaFixture {
     }
 
     @Test
+    @Tag("slow")
     void aMessageThatIsUnderWayWhenABranchEndsWaitsWithItsKey() throws Exception {
         XAConnection connection = factories
                 .sibling("tcp://localhost:" + broker.port() + "?requestTimeout=20s&prefetchBytes=128MiB")

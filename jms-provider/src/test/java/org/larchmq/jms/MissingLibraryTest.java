@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.Compression;
 
@@ -39,6 +39,7 @@ class MissingLibraryTest {
     private static final int MAX_DELIVERIES = 3;
     private static final String TEXT = "an order of larches ".repeat(500);
     private static final String CODE = "LARCH-120-LIBRARY_MISSING";
+    private static final WithoutLibraries WITHOUT_LIBRARIES = new WithoutLibraries();
 
     @TempDir
     Path data;
@@ -51,15 +52,14 @@ class MissingLibraryTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = Broker.start(BrokerSettings.defaults(data)
-                .with(BrokerSettings.Network.DEFAULT.withPort(0))
+        broker = Broker.start(TestSettings.small(data)
                 .with(DestinationSettings.MAX_DELIVERIES, "" + MAX_DELIVERIES)
                 .with(DestinationSettings.REDELIVERY_DELAYS, "0"));
         with = new LarchConnectionFactory(uri("?compression=zstd")).createConnection();
         with.start();
         session = with.createSession();
         queue = session.createQueue("orders");
-        without = new WithoutLibraries().factory(uri("")).createConnection();
+        without = WITHOUT_LIBRARIES.factory(uri("")).createConnection();
         without.start();
     }
 
@@ -107,7 +107,7 @@ class MissingLibraryTest {
     @ParameterizedTest
     @EnumSource
     void aConnectionThatIsToCompressIsNotMade(Compression compression) throws Exception {
-        var factory = new WithoutLibraries().factory(uri("?compression=" + compression.text()));
+        var factory = WITHOUT_LIBRARIES.factory(uri("?compression=" + compression.text()));
         assertThatThrownBy(factory::createConnection)
                 .isInstanceOf(JMSException.class)
                 .hasMessageContainingAll(compression.text(), "class path", "client/compression")
@@ -149,7 +149,7 @@ class MissingLibraryTest {
         send(TEXT);
         send("TEXT ".repeat(100_000)); // large: 500 KB
         try (Connection own =
-                new WithoutLibraries().factory(uri("?prefetch=" + prefetch)).createConnection()) {
+                WITHOUT_LIBRARIES.factory(uri("?prefetch=" + prefetch)).createConnection()) {
             own.start();
             Session receiving = own.createSession();
             MessageConsumer consumer = receiving.createConsumer(orders(receiving));
@@ -251,7 +251,7 @@ class MissingLibraryTest {
     @Test
     void receiveBodyOfTheSimplifiedApiSaysTheSame() throws Exception {
         send(TEXT);
-        try (JMSContext context = new WithoutLibraries().factory(uri("")).createContext()) {
+        try (JMSContext context = WITHOUT_LIBRARIES.factory(uri("")).createContext()) {
             var consumer = context.createConsumer(context.createQueue("orders"));
             for (int i = 0; i < MAX_DELIVERIES; i++) {
                 assertThatThrownBy(() -> consumer.receiveBody(String.class, 20_000))

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 
 /** Two brokers in the transactions of a transaction manager, Narayana. Its recovery after kills is the rig xa-kill. */
 @Timeout(120)
@@ -68,8 +68,7 @@ class NarayanaTest {
     }
 
     private static Broker broker(Path data) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        return Broker.start(settings.with(settings.network().withPort(0)));
+        return Broker.start(TestSettings.small(data));
     }
 
     private static XAConnection connect(Broker broker) throws Exception {

@@ -55,7 +55,7 @@ import org.larchmq.wire.Frames;
 import org.larchmq.wire.RedirectFrame;
 
 /** Moves destinations from b to c while they hold scheduled, undecided, dead and retained messages. Clients cannot create any. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 class PlacementChangeTest {
     private static final long SOON = 20_000;

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
@@ -27,6 +28,7 @@ import org.larchmq.cluster.status.ClusterRequest;
 import org.larchmq.cluster.status.ReplicaStatus;
 
 /** Non-durable subscribers while {@code cluster move} transfers the leadership under steady publishing. */
+@Tag("slow")
 class PlannedMoveTest {
     private static final int MOVES = 3;
     private static final long TIMEOUT_MILLIS = 20_000;

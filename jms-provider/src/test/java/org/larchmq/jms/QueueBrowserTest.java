@@ -23,11 +23,12 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 
 /** QueueBrowser against the real broker over TCP (Jakarta Messaging 3.1, section 8.9). */
 @Timeout(120)
@@ -43,8 +44,7 @@ class QueueBrowserTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         connection = factory().createConnection();
         session = connection.createSession();
         queue = session.createQueue("orders");
@@ -140,6 +140,7 @@ class QueueBrowserTest {
     }
 
     @Test
+    @Tag("slow")
     void enumerationsThatAreAbandonedAreEndedWithAReasonWhenTheyAreTooMany() throws Exception {
         send(1, 300);
         QueueBrowser unused = session.createBrowser(queue);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 
 /** Recovery without a session, as a transaction manager does it after a crash. */
@@ -51,7 +52,7 @@ class RecoveryResourcesTest {
     }
 
     private Broker start(int onPort) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         return Broker.start(settings.with(settings.network().withPort(onPort)));
     }
 
@@ -121,8 +122,7 @@ class RecoveryResourcesTest {
     }
 
     private Broker other() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data.resolve("other"));
-        return Broker.start(settings.with(settings.network().withPort(0)));
+        return Broker.start(TestSettings.small(data.resolve("other")));
     }
 
     @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 
 /**
  * A responder that knows a requester's temporary queue reaches it after the requester has lost its connection: the
@@ -55,8 +55,7 @@ class ReturningRequesterTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         wire = new CutWire(broker.port());
         requester = new LarchConnectionFactory(
                         "failover:(tcp://localhost:" + wire.port() + ")?initialReconnectDelay=20ms")

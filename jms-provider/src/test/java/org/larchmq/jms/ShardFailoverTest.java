@@ -29,7 +29,7 @@ import org.larchmq.jms.extension.LarchExtensions;
 import org.larchmq.routing.SlotTable;
 
 /** Open connections while real shards come, fail and go. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(240)
 class ShardFailoverTest {
     private static final long SOON = 30_000;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 
 /** Subscriptions and client ids against the real broker over TCP (Jakarta Messaging 3.1, sections 6.1.2 and 8.3). */
 @Timeout(120)
@@ -53,8 +53,7 @@ class SubscriptionsEndToEndTest {
 
     @BeforeEach
     void startBroker() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
     }
 
     @AfterEach

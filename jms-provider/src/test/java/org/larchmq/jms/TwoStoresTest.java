@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.checker.waiting.Await;
 
@@ -67,7 +68,7 @@ class TwoStoresTest {
     }
 
     private Broker broker(String name, int port) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data.resolve(name));
+        BrokerSettings settings = TestSettings.small(data.resolve(name));
         return Broker.start(settings.with(settings.network().withPort(port)));
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 
 /** Messages of a client that writes them wrong: no consumer can decode them, and none is troubled by them. */
@@ -49,8 +50,7 @@ class UnreadableMessagesTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data).with(DestinationSettings.REDELIVERY_DELAYS, "0");
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data).with(DestinationSettings.REDELIVERY_DELAYS, "0"));
         wire = new CutWire(broker.port());
         connection = connect("");
     }
@@ -102,6 +102,7 @@ class UnreadableMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"headers,1", "properties,1", "body,1", "headers,2", "properties,2", "body,2"})
+    @Tag("slow")
     void aReceiverGetsTheOthersAndTheDeadLetterSaysWhy(String part, int deliveryMode) throws JMSException {
         for (int mode = 0; mode <= Session.DUPS_OK_ACKNOWLEDGE; mode++) {
             Session session = connection.createSession(mode);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 
 /** A real broker for each test, and XA connections to it. */
@@ -64,7 +65,7 @@ abstract class XaFixture {
     }
 
     Broker startBroker(int port) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         return Broker.start(settings.with(settings.network().withPort(port)));
     }
 

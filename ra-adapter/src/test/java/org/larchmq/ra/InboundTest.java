@@ -33,6 +33,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -289,6 +290,7 @@ class InboundTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessageThatTheServerHasNoThreadForHasNotBeenAttempted() throws Exception {
         adapter.endpointActivation(
                 new TestBeans(
@@ -466,6 +468,7 @@ class InboundTest {
     }
 
     @Test
+    @Tag("slow")
     void messagesThatAreLentTogetherHaveATransactionEach() throws Exception {
         LarchActivationSpec spec = queue("in");
         spec.setMaxMessages(10);
@@ -625,6 +628,7 @@ class InboundTest {
     }
 
     @Test
+    @Tag("slow")
     void allInstancesOfABeanShareOneCloseTimeout() throws Exception {
         int instances = 10;
         CountDownLatch mayReturn = new CountDownLatch(1);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +161,7 @@ class ConnectionTest {
 
     /** Any wait for failover, which takes five minutes, exceeds the test's timeout. */
     @Test
+    @Tag("slow")
     void healthStartAndShutdownDoNotWaitForAStoppedBroker() {
         try (EmbeddedLarchMQ broker = EmbeddedLarchMQ.inMemory()) {
             runner.withPropertyValues("larchmq.broker-url=" + broker.uri())

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -61,6 +62,7 @@ class TckRunnerIT {
     }
 
     @Test
+    @Tag("slow")
     void failuresAreCountedAndStoredWithWhatTheTestLogged() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN, StandIn.FAILS);
 
@@ -79,6 +81,7 @@ class TckRunnerIT {
     }
 
     @Test
+    @Tag("slow")
     void onlyAPartIsRunWhenItIsAskedFor() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN, StandIn.FAILS);
 
@@ -90,6 +93,7 @@ class TckRunnerIT {
     }
 
     @Test
+    @Tag("slow")
     void theToolsAreFoundBesideTheTests() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN);
         Files.move(common, directory.resolve("common-11.1.0.jar"));
@@ -98,6 +102,7 @@ class TckRunnerIT {
     }
 
     @Test
+    @Tag("slow")
     void aRunThatFindsFewerTestsThanTheTckHasIsAFailure() throws IOException {
         Path tests = StandIn.tests(directory, StandIn.USES_ALL_THAT_IS_GIVEN);
 

@@ -10,6 +10,7 @@ import jakarta.jms.Session;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.embedded.faults.ApiCall.Family;
@@ -17,6 +18,7 @@ import org.larchmq.wire.FrameType;
 
 /** Clients and brokers with the mistakes that the matrix is there to find: it must find each of them. */
 @Timeout(120)
+@Tag("slow")
 class FaultMatrixTeethTest {
     private static final CombinationRun.Patience LITTLE = new CombinationRun.Patience(1_000, 2_000);
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 
@@ -48,9 +49,9 @@ class BatchTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         BrokerSettings.Limits limits = settings.limits();
-        broker = Broker.start(settings.with(settings.network().withPort(0))
+        broker = Broker.start(settings
                 .with(new BrokerSettings.Limits(
                         limits.maxMessageBytes(),
                         limits.maxTransactionBytes(),

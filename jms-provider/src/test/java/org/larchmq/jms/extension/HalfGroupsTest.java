@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 
 /** Joining the groups of half messages, against a real broker. */
@@ -30,8 +30,7 @@ class HalfGroupsTest {
 
     @Test
     void aGroupThatCouldNotBeJoinedIsAskedForAgain(@TempDir Path data) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        try (Broker broker = Broker.start(settings.with(settings.network().withPort(0)));
+        try (Broker broker = Broker.start(TestSettings.small(data));
                 JMSContext context = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createContext()) {
             LarchExtensions extensions = LarchExtensions.of(context);
             for (int i = 0; i < MOST_GROUPS; i++) extensions.transactional("group" + i, COMMITS);

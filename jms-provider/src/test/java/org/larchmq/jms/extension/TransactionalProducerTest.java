@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 
 /** Local transactions that do not end as planned, against a real broker. */
@@ -28,8 +28,7 @@ class TransactionalProducerTest {
 
     @Test
     void aThreadThatIsInterruptedInItsLocalTransactionStaysInterrupted(@TempDir Path data) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        try (Broker broker = Broker.start(settings.with(settings.network().withPort(0)));
+        try (Broker broker = Broker.start(TestSettings.small(data));
                 JMSContext context = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createContext()) {
             TransactionalProducer producer = LarchExtensions.of(context).transactional("shop", IS_INTERRUPTED);
             Outcome outcome = producer.send(context.createQueue("orders"), context.createMessage(), null);

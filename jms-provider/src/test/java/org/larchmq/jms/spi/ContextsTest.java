@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 
 /** Contexts over handles, as a resource adapter has them. */
@@ -72,8 +72,7 @@ class ContextsTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         real = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
     }
 

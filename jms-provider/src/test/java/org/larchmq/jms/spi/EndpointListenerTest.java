@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.LarchXAConnectionFactory;
 
@@ -70,8 +70,7 @@ class EndpointListenerTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.start(settings.with(settings.network().withPort(0)));
+        broker = Broker.start(TestSettings.small(data));
         String uri = "tcp://localhost:" + broker.port();
         LarchXAConnectionFactory factory = new LarchXAConnectionFactory(uri);
         factory.setPrefetch(4);

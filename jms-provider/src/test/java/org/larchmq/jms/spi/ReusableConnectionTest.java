@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.HalfSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -54,9 +55,9 @@ class ReusableConnectionTest {
 
     @BeforeEach
     void start() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         HalfSettings asksSoon = new HalfSettings(100, 60_000, 20, HalfSettings.Undecided.DEAD_LETTER, 1_000);
-        broker = Broker.start(settings.with(settings.network().withPort(0)).with(asksSoon));
+        broker = Broker.start(settings.with(asksSoon));
         LarchConnectionFactory factory = new LarchConnectionFactory("tcp://localhost:" + broker.port());
         connection = factory.createConnection();
         other = factory.createConnection();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
-import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.jms.LarchConnectionFactory;
 
 /** A server's pool keeps connections for longer than the applications that have used them. */
@@ -107,8 +107,7 @@ class UndeploymentTest {
 
     @Test
     void anApplicationCanBeCollectedAlthoughItsConnectionStaysOpen() throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        try (Broker broker = Broker.start(settings.with(settings.network().withPort(0)))) {
+        try (Broker broker = Broker.start(TestSettings.small(data))) {
             ReferenceQueue<ClassLoader> collected = new ReferenceQueue<>();
             Connection connection =
                     runAndUndeploy(new LarchConnectionFactory("tcp://localhost:" + broker.port()), collected);

@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -97,6 +98,7 @@ class CombinationsTest extends AgainstBroker {
 
     @ParameterizedTest(name = "{0} in {1}")
     @MethodSource("combinations")
+    @Tag("slow")
     void everyExtensionHoldsForASharedDurableSubscription(Set<Asked> asked, Work.Kind kind) throws JMSException {
         Topic topic = newTopic();
         String name = newName();

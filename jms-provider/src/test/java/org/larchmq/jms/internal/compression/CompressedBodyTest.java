@@ -211,14 +211,15 @@ class CompressedBodyTest {
         byte[] body = compressible(3000);
         byte[] message = compressed(compression, body);
         int bodyAt = MessageLayout.bodyAt(ByteBuffer.wrap(message), 0);
-        for (int i = 0; i < 20_000; i++) {
+        int attempts = Boolean.getBoolean("soak") ? 20_000 : 2_000;
+        for (int i = 0; i < attempts; i++) {
             byte[] damaged = message.clone();
             for (int j = random.nextInt(4); j >= 0; j--) {
                 damaged[bodyAt + random.nextInt(message.length - bodyAt)] = (byte) random.nextInt();
             }
             readOrRefuse(damaged);
         }
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < attempts; i++) {
             byte[] chance = new byte[1 + random.nextInt(60)];
             random.nextBytes(chance);
             readOrRefuse(lying(compression, random.nextInt(3000), chance));

@@ -19,6 +19,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.jms.LarchXAConnectionFactory;
@@ -154,6 +155,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void whoWaitsForALeaderThatAnswersNothingIsServedByTheNext() throws Exception {
         a.leads(800, a, b);
         b.leads(LEASE_MILLIS, a, b).confirmsSends();
@@ -180,6 +182,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerThatStillNamesTheSilentLeaderDoesNotCostTheConnectTimeout() throws Exception {
         try (FakeBroker c = new FakeBroker().start()) {
             a.leads(200, a, b, c);
@@ -197,6 +200,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void aBrokerThatCannotBeReachedDoesNotCostTheConnectTimeout() throws Exception {
         try (FakeBroker unreachable = new FakeBroker().dropsNewConnections()) {
             a.leads(LEASE_MILLIS, a, unreachable, b);
@@ -285,6 +289,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void anIdleConsumerLeavesAFrozenLeaderAfterOneUnansweredPing() throws Exception {
         a.leads(800, a, b);
         b.leads(LEASE_MILLIS, a, b);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.jms.LarchXAConnectionFactory;
 
@@ -34,8 +35,8 @@ class JoinedBranchTest {
 
     @BeforeEach
     void receiveAndSendOn(@TempDir Path data) throws Exception {
-        BrokerSettings settings = BrokerSettings.defaults(data);
-        broker = Broker.startInMemory(settings.with(settings.network().withPort(0)), 64 << 20);
+        BrokerSettings settings = TestSettings.small(data);
+        broker = Broker.startInMemory(settings, 64 << 20);
         LarchXAConnectionFactory factory = new LarchXAConnectionFactory("tcp://localhost:" + broker.port());
         first = factory.createXAConnection();
         second = factory.createXAConnection();

@@ -153,6 +153,7 @@ class SendingTest {
         int size = send.getSize();
         ByteBuffer bytes = ByteBuffer.wrap(send.getBytes(size));
         MessageLayout.check(bytes, 0, size);
+        broker.close(); // or closing the connection would wait for the confirmation
         return bytes;
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +207,7 @@ class ThrowingApplicationTest {
 
     @ParameterizedTest
     @MethodSource("throwables")
+    @Tag("slow")
     void aServerSessionThatDoesNotStartGivesItsMessagesBackUnseen_11_2(Throwable what) throws Exception {
         Session target = session(Session.AUTO_ACKNOWLEDGE);
         target.setMessageListener(message -> handed.add(text(message)));

@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.larchmq.jms.error.ClientError;
@@ -25,6 +26,7 @@ import org.larchmq.wire.FrameType;
 
 /** A request that changes something at the broker and is not answered ends its connection; failover restores it. */
 @Timeout(60)
+@Tag("slow")
 class UnansweredRequestsTest {
     private static final String TIMES = "requestTimeout=1s&closeTimeout=300ms&sendTimeout=300ms";
 

@@ -11,6 +11,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
+import org.larchmq.broker.TestSettings;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.jms.internal.options.LarchUri;
 import org.larchmq.jms.internal.session.LarchXaConnection;
@@ -49,9 +50,9 @@ class AssociationsTest {
     @Test
     void connectionsThatWereLostAndNeverClosedLeaveNothing() throws Exception {
 
-        BrokerSettings settings = BrokerSettings.defaults(data);
+        BrokerSettings settings = TestSettings.small(data);
         try (Broker broker =
-                Broker.startInMemory(settings.with(settings.network().withPort(0)), 64 << 20)) {
+                Broker.startInMemory(settings, 64 << 20)) {
             XAConnection lost = connect(broker);
             for (int i = 0; i < MANY; i++) {
                 lost.createXASession().getXAResource().start(new Branch(i), XAResource.TMNOFLAGS);
@@ -59,7 +60,7 @@ class AssociationsTest {
         }
         assertThat(associations.size()).isEqualTo(MANY);
         try (Broker broker =
-                        Broker.startInMemory(settings.with(settings.network().withPort(0)), 64 << 20);
+                        Broker.startInMemory(settings, 64 << 20);
                 XAConnection connection = connect(broker);
                 XASession session = connection.createXASession()) {
             for (int i = 0; i < MANY; i++) {
