@@ -10,8 +10,6 @@ import org.larchmq.store.io.Clock;
  * election timeout. All later leases and timeouts take their real time.
  */
 final class PromptElection implements Clock, ShardLoop {
-    private static final String ELECTION_TIMER_OWNER = "org.larchmq.cluster.member.Life";
-
     private final Workplace real;
     private volatile long skippedNanos;
 
@@ -41,11 +39,18 @@ final class PromptElection implements Clock, ShardLoop {
 
     @Override
     public void executeLater(Runnable task, long delayMillis) {
-        if (skippedNanos == 0 && task.getClass().getNestHost().getName().equals(ELECTION_TIMER_OWNER)) {
+        if (skippedNanos == 0 && isQuorumTimer()) {
             skippedNanos = TimeUnit.MILLISECONDS.toNanos(delayMillis);
             execute(task);
         } else {
             real.loop().executeLater(task, delayMillis);
         }
+    }
+
+    /** All timers of a replica pass through the same wrapper, so only the caller identifies this one. */
+    private static boolean isQuorumTimer() {
+        return StackWalker.getInstance()
+                .walk(calls -> calls.anyMatch(call -> call.getClassName().endsWith(".member.Life")
+                        && call.getMethodName().equals("wake")));
     }
 }
