@@ -3,7 +3,7 @@
 
 # Maven itself only compiles and formats; the optimizing compiler would take a CPU from the tests.
 export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC}
-# Where `release` deploys, and where the checks resolve LarchMQ's artifacts.
+# Where `release` deploys.
 export LARCHMQ_REPOSITORY=file://$PWD/target/repository
 
 as_root() {

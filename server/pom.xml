@@ -84,6 +84,8 @@
             <configuration>
               <descriptors><descriptor>src/main/assembly/distribution.xml</descriptor></descriptors>
               <finalName>larchmq</finalName>
+              <!-- in the samples' POMs, @name@ is filled in here, and expressions are left to the user's Maven -->
+              <delimiters><delimiter>@</delimiter></delimiters>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
             </configuration>
@@ -138,6 +140,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <includes><include>**/*DistributionIT.java</include></includes>
+              <systemPropertyVariables><archive.version>${project.version}</archive.version></systemPropertyVariables>
             </configuration>
           </execution>
         </executions>
@@ -147,7 +150,7 @@
 
   <profiles>
     <profile>
-      <!-- what ./larchmq leaves out: the archives, and large test dependencies that the assembly plugin would download -->
+      <!-- what ./larchmq leaves out: repository/, the archives, and large test dependencies that the assembly plugin would download -->
       <id>full-build</id>
       <activation><property><name>!distributionOnly</name></property></activation>
       <dependencies>
@@ -159,7 +162,7 @@
           </exclusions>
         </dependency>
         <dependency><groupId>org.webjars.npm</groupId><artifactId>axe-core</artifactId><version>4.6.3</version><scope>test</scope></dependency>
-        <!-- builds the starter first: ReleasedApiTest reads its classes -->
+        <!-- builds the starter and the embedded broker first, for repository/ and ReleasedApiTest -->
         <dependency>
           <groupId>org.larchmq</groupId><artifactId>larchmq-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -181,6 +184,20 @@
                           failonerror="true" logError="true" output="${distribution}/share/completion.bash">
                       <arg value="completion"/>
                     </java>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>repository</id>
+                <phase>prepare-package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <ant antfile="${basedir}/src/main/assembly/repository.xml">
+                      <property name="checkout" location="${basedir}/.."/>
+                      <property name="repository" location="${distribution}/repository"/>
+                      <property name="version" value="${project.version}"/>
+                    </ant>
                   </target>
                 </configuration>
               </execution>

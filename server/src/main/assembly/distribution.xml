@@ -30,6 +30,33 @@
       <directory>../deploy</directory>
       <outputDirectory>deploy</outputDirectory>
     </fileSet>
+    <!-- the samples' sources, without the files that work only in a checkout -->
+    <fileSet>
+      <directory>../samples</directory>
+      <outputDirectory>samples</outputDirectory>
+      <excludes>
+        <exclude>**/target/**</exclude>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>**/package-lock.json</exclude>
+        <exclude>pom.xml</exclude>
+        <exclude>order-service/pom.xml</exclude>
+        <exclude>order-service/run-in-wildfly</exclude>
+        <exclude>spring-order-service/pom.xml</exclude>
+        <exclude>spring-order-service/run</exclude>
+        <exclude>src/test/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../samples</directory>
+      <outputDirectory>samples</outputDirectory>
+      <includes><include>src/test/java/org/larchmq/samples/testing/**</include></includes>
+    </fileSet>
+    <!-- their POMs as an application would write them: no LarchMQ parent, and dependencies from repository/ -->
+    <fileSet>
+      <directory>src/main/dist/samples</directory>
+      <outputDirectory>samples</outputDirectory>
+      <filtered>true</filtered>
+    </fileSet>
     <!-- how the servers are set up for the order service -->
     <fileSet>
       <directory>../samples/order-service/servers</directory>
@@ -40,6 +67,7 @@
     <file><source>../LICENSE</source><outputDirectory>.</outputDirectory></file>
     <file><source>../README.md</source><outputDirectory>.</outputDirectory></file>
     <file><source>../CHANGELOG.md</source><outputDirectory>.</outputDirectory></file>
+    <file><source>../CONTRIBUTING.md</source><outputDirectory>.</outputDirectory></file>
     <file><source>../SECURITY.md</source><outputDirectory>.</outputDirectory></file>
   </files>
   <dependencySets>
@@ -47,6 +75,22 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
+      <excludes>
+        <exclude>org.larchmq:larchmq-bench</exclude>
+        <exclude>org.larchmq:larchmq-checker</exclude>
+        <exclude>org.hdrhistogram:HdrHistogram</exclude>
+      </excludes>
+    </dependencySet>
+    <!-- larchmq perf and larchmq rig; the launchers keep these jars off a broker's class path -->
+    <dependencySet>
+      <outputDirectory>tools</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.larchmq:larchmq-bench</include>
+        <include>org.larchmq:larchmq-checker</include>
+        <include>org.hdrhistogram:HdrHistogram</include>
+      </includes>
     </dependencySet>
     <!-- what an application needs on its class path, and nothing more -->
     <dependencySet>
@@ -76,6 +120,15 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.larchmq:larchmq-samples</include>
+      </includes>
+    </dependencySet>
+    <!-- for the samples that use a database -->
+    <dependencySet>
+      <outputDirectory>samples</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>com.h2database:h2</include>
       </includes>
     </dependencySet>
     <dependencySet>

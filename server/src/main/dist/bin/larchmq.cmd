@@ -2,7 +2,7 @@
 rem Runs the LarchMQ command line on Windows. "larchmq --help" lists the commands.
 rem
 rem   LARCHMQ_JAVA        the java program; otherwise that of JAVA_HOME, otherwise the one on the PATH
-rem   LARCHMQ_JAVA_OPTS   JVM options of start and perf; they override the defaults below
+rem   LARCHMQ_JAVA_OPTS   JVM options of start, perf and rig; they override the defaults below
 rem   LARCHMQ_LOG_LEVEL   DEBUG, INFO (default), WARN or ERROR
 setlocal EnableExtensions DisableDelayedExpansion
 
@@ -19,12 +19,19 @@ if not defined version goto noJava
 for /f "delims=.+-" %%M in ("%version%") do set "major=%%M"
 if %major% LSS 17 goto oldJava
 
+set "larchmq_command=%~1"
+if "%larchmq_command%"=="--debug" set "larchmq_command=%~2"
+
+rem tools has the load generator and the fault-injection tests, which a broker must not be able to load.
+set "larchmq_class_path=%LARCHMQ_HOME%\lib\*;%LARCHMQ_HOME%\client\compression\*"
+if not "%larchmq_command%"=="start" set "larchmq_class_path=%larchmq_class_path%;%LARCHMQ_HOME%\tools\*"
+
 set "defaults=-XX:TieredStopAtLevel=1"
 set "collector=-XX:+UseSerialGC"
 set "heap="
 set "kind=.commands"
 set "given="
-if not "%~1"=="start" if not "%~1"=="perf" goto options
+if not "%larchmq_command%"=="start" if not "%larchmq_command%"=="perf" if not "%larchmq_command%"=="rig" goto options
 set "defaults=-XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m -XX:FreqInlineSize=100 -Dio.netty.leakDetection.level=disabled"
 set "collector=-XX:+UseParallelGC -XX:InitialTenuringThreshold=1"
 set "heap=-XX:MaxRAMPercentage=25"
@@ -43,7 +50,7 @@ set "classes=%LARCHMQ_HOME%\lib\classes-%version%.jsa"
 set "archive="
 if exist "%classes%%kind%" set archive="-XX:SharedArchiveFile=%classes%%kind%"
 
-"%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%LARCHMQ_HOME%\lib\*;%LARCHMQ_HOME%\client\compression\*" org.larchmq.server.Main %*
+"%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%larchmq_class_path%" org.larchmq.server.Main %*
 exit /b %ERRORLEVEL%
 
 :noJava

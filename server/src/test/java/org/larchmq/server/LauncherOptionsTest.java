@@ -42,8 +42,17 @@ class LauncherOptionsTest {
                 .contains("MaxRAMPercentage=25");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "--debug start"})
+    void aBrokerGetsItsOptionsButNotTheTools(String command) throws Exception {
+        assertThat(options(command, "LARCHMQ_JAVA_OPTS", "-Xmx77m"))
+                .contains("-Xmx77m", "/lib/*")
+                .doesNotContain("/tools/*");
+    }
+
     private static String options(String command, String variable, String value) throws Exception {
-        var builder = new ProcessBuilder("sh", "src/main/dist/bin/larchmq", command).redirectErrorStream(true);
+        var builder = new ProcessBuilder(("sh src/main/dist/bin/larchmq " + command).split(" "));
+        builder.redirectErrorStream(true);
         VARIABLES.forEach(builder.environment()::remove);
         builder.environment().putAll(Map.of("LARCHMQ_JAVA", "echo", variable, value));
         Process process = builder.start();

@@ -62,7 +62,7 @@ public final class Quickstart {
 
         sandbox.stop(again);
         out.println("\nAll " + ORDERS + " orders arrived; none is missing, and no acknowledged one was redelivered.");
-        out.println("Next: `./larchmq start --data ./data`, and the first program in README.md.");
+        out.println("Next: `larchmq start --data data`, and the first program in README.md.");
         out.flush();
     }
 

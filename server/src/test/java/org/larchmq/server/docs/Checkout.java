@@ -40,7 +40,7 @@ final class Checkout {
         }
     }
 
-    private static List<Path> files(Path directory, String suffix) {
+    static List<Path> files(Path directory, String suffix) {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> children = Files.list(directory)) {
             for (Path child : children.sorted().toList()) {

@@ -14,6 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,26 +24,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.server.LarchProcess;
 
 /**
- * Follows a page as a reader would: saves its {@code java} blocks and runs each line of its {@code sh} blocks. A line
- * {@code # prints: TEXT} checks the output of the command before it. Only the port differs from what is printed.
+ * Follows a page of the unpacked archive as a reader would: saves its {@code java} blocks and runs each line of its
+ * {@code sh} blocks. A line {@code # prints: TEXT} checks the output of the command before it. Only the port differs
+ * from what is printed.
  */
+@Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the examples are for a POSIX shell")
 class ExamplesOnDistributionIT {
     private static final String PRINTS = "# prints: ";
     private static final Pattern CLASS_NAME = Pattern.compile("\\bclass (\\w+)");
 
     @TempDir
-    private Path checkout;
+    private Path directory;
 
     private final List<LarchProcess> brokers = new ArrayList<>();
+    private Path home;
     private int port;
     private String output = "";
 
     @BeforeEach
-    void imitateABuiltCheckout() throws IOException {
-        for (String name : List.of("larchmq", "server")) {
-            Files.createSymbolicLink(checkout.resolve(name), Checkout.ROOT.resolve(name));
-        }
+    void unpack() throws Exception {
+        home = Archive.unpackInto(directory);
     }
 
     @AfterEach
@@ -52,12 +55,18 @@ class ExamplesOnDistributionIT {
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "docs/getting-started.md"})
     void commandsAndProgramsWorkAsPrinted(String name) throws Exception {
-        List<Page.Block> blocks = Page.read(Checkout.ROOT.resolve(name)).blocks();
+        List<Page.Block> blocks = Page.read(home.resolve(name)).blocks();
         assertThat(blocks).extracting(Page.Block::language).containsOnly("sh", "java");
         for (Page.Block block : blocks) {
             if (block.language().equals("java")) save(withPort(block.code()));
             else for (String line : block.code().lines().toList()) follow(withPort(line));
         }
+    }
+
+    @Test
+    void theLauncherOfACheckoutRunsTheBuiltDistribution() throws Exception {
+        run("'" + Checkout.ROOT.resolve("larchmq") + "' --version");
+        assertThat(output).contains("LarchMQ " + Archive.VERSION);
     }
 
     private String withPort(String text) {
@@ -67,20 +76,19 @@ class ExamplesOnDistributionIT {
     private void save(String program) throws IOException {
         Matcher name = CLASS_NAME.matcher(program);
         assertThat(name.find()).as("a complete program: %s", program).isTrue();
-        Files.writeString(checkout.resolve(name.group(1) + ".java"), program);
+        Files.writeString(home.resolve(name.group(1) + ".java"), program);
     }
 
     private void follow(String line) throws Exception {
-        if (line.startsWith("mvn -B verify")) return; // the command that runs this test
         if (line.startsWith(PRINTS)) assertThat(output).contains(line.substring(PRINTS.length()));
-        else if (line.startsWith("./larchmq start")) startBroker(line);
+        else if (line.startsWith("bin/larchmq start")) startBroker(line);
         else run(line);
     }
 
     private void startBroker(String line) throws Exception {
         ProcessBuilder builder = shell(line);
         builder.environment().put("LARCHMQ_SET_NETWORK_PORT", "0");
-        LarchProcess broker = LarchProcess.start(checkout, builder);
+        LarchProcess broker = LarchProcess.start(home, builder);
         brokers.add(broker);
         output = broker.nextLine();
         assertThat(output).as(broker.errors()).startsWith("LarchMQ ready");
@@ -88,7 +96,7 @@ class ExamplesOnDistributionIT {
     }
 
     private void run(String line) throws Exception {
-        Path log = checkout.resolve("output.txt");
+        Path log = home.resolve("output.txt");
         Process process = shell(line)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -104,10 +112,10 @@ class ExamplesOnDistributionIT {
     }
 
     private ProcessBuilder shell(String line) {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + line).directory(checkout.toFile());
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + line).directory(home.toFile());
         Map<String, String> environment = builder.environment();
         environment.put("LARCHMQ_BUILD", "never");
-        environment.put("LARCHMQ_CONTEXTS", checkout.resolve("contexts.json").toString());
+        environment.put("LARCHMQ_CONTEXTS", home.resolve("contexts.json").toString());
         environment.put(
                 "PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + environment.get("PATH"));
         return builder;

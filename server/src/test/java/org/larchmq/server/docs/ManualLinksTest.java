@@ -20,7 +20,7 @@ class ManualLinksTest {
     void everyLinkAndAnchorResolves() {
         assertThat(Checkout.pages()).contains(ROOT.resolve("README.md"));
         assertThat(Checkout.pages().stream()
-                        .flatMap(page -> brokenLinks(page).map(link -> Checkout.name(page) + ": " + link)))
+                        .flatMap(page -> Page.read(page).brokenLinks().map(link -> Checkout.name(page) + ": " + link)))
                 .isEmpty();
     }
 
@@ -41,7 +41,7 @@ class ManualLinksTest {
                 # comment
                 ```
                 """);
-        assertThat(brokenLinks(page)).containsExactly("#comment", "b.png");
+        assertThat(Page.read(page).brokenLinks()).containsExactly("#comment", "b.png");
     }
 
     @Test
@@ -74,15 +74,6 @@ class ManualLinksTest {
 
     private static Stream<Path> pagesIn(String directory) {
         return Checkout.pages().stream().filter(page -> page.startsWith(ROOT.resolve(directory)));
-    }
-
-    private static Stream<String> brokenLinks(Path page) {
-        return Page.read(page).links().stream().filter(link -> !resolves(link)).map(Page.Link::text);
-    }
-
-    private static boolean resolves(Page.Link link) {
-        if (!Files.exists(link.target())) return false;
-        return link.anchor().isEmpty() || Page.read(link.target()).anchors().contains(link.anchor());
     }
 
     /** These pages and the pages that they link to. */

@@ -1,9 +1,11 @@
 package org.larchmq.server.docs;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A Markdown page, in the subset that the manual uses: inline links, # headings and fenced blocks. */
 record Page(Path file, String text) {
@@ -14,7 +16,11 @@ record Page(Path file, String text) {
     record Block(String language, String code) {}
 
     /** The anchor is empty for a link to a whole file. */
-    record Link(String text, Path target, String anchor) {}
+    record Link(String text, Path target, String anchor) {
+        boolean resolves() {
+            return Files.exists(target) && (anchor.isEmpty() || read(target).anchors().contains(anchor));
+        }
+    }
 
     static Page read(Path file) {
         return new Page(file, Checkout.read(file));
@@ -35,6 +41,10 @@ record Page(Path file, String text) {
                 .filter(address -> !address.contains(":"))
                 .map(this::link)
                 .toList();
+    }
+
+    Stream<String> brokenLinks() {
+        return links().stream().filter(link -> !link.resolves()).map(Link::text);
     }
 
     /** The anchors that GitHub derives from the headings. */
