@@ -86,7 +86,7 @@ public final class Logins {
         if (!user.isEmpty()) {
             login = loginOf(user); // first, so that a change during the check voids the token
             byPassword(from, user, PASSWORD.in(request));
-            if (login.verifier.isEmpty() && verifierOf(user).isPresent()) { // replicated during the check
+            if (!login.verifier.equals(verifierOf(user))) { // added or changed during the check
                 login = loginOf(user);
                 byPassword(from, user, PASSWORD.in(request));
             }

@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.access.Access;
+import org.larchmq.broker.access.AccessRules;
+import org.larchmq.broker.access.Audit;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.settings.Authenticator;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 
@@ -86,5 +95,80 @@ class LoginsTest {
         String renewed = logIn(HERE, "ticket", logins.ticket(HERE, stolen).token());
         nanos.set(TimeUnit.HOURS.toNanos(12));
         assertThatThrownBy(() -> logins.byToken(HERE, renewed)).hasMessageContaining("expired");
+    }
+
+    /** A follower applies a change of the user between the start of a login and its password check. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoginDuringTheReplicationOfItsPasswordGetsAValidToken(boolean userExisted) {
+        var follower = new ReplicatingUsers(userExisted ? rulesWith("old") : AccessRules.FRESH);
+        follower.beforeCheck = rulesWith("new");
+        Logins logins = loginsOf(follower);
+
+        String token = logins.logIn(HERE, Json.of("user", "ann", "password", "new"), Optional.empty())
+                .token();
+
+        assertThat(logins.byToken(HERE, token).user()).isEqualTo("ann");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPasswordThatIsReplacedRightAfterItsCheckGivesNoAccess(boolean userExisted) {
+        var follower = new ReplicatingUsers(userExisted ? rulesWith("old") : AccessRules.FRESH);
+        follower.beforeCheck = userExisted ? follower.rules : rulesWith("old");
+        follower.afterCheck = rulesWith("new");
+
+        assertThatThrownBy(() ->
+                        loginsOf(follower).logIn(HERE, Json.of("user", "ann", "password", "old"), Optional.empty()))
+                .hasMessageContaining("invalid user name or password");
+    }
+
+    private Logins loginsOf(Authenticator users) {
+        return new Logins(users, "", new RulesLease(user -> RulesLease.Agreement.ON_ALL_USERS, nanos::get), nanos::get);
+    }
+
+    private static AccessRules rulesWith(String password) {
+        String verifier = ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
+        return AccessRules.FRESH.withUser("ann", user -> user.withVerifier(verifier));
+    }
+
+    /** Users that change just before and just after the first password check. */
+    private static final class ReplicatingUsers implements Authenticator, Access {
+        private AccessRules rules;
+        private AccessRules beforeCheck; // null for no change
+        private AccessRules afterCheck; // null for no change
+
+        ReplicatingUsers(AccessRules rules) {
+            this.rules = rules;
+        }
+
+        @Override
+        public CompletionStage<Boolean> authenticate(String user, String password) {
+            if (beforeCheck != null) rules = beforeCheck;
+            beforeCheck = null;
+            boolean matches = ScramVerifier.parse(rules.user(user).verifier()).matches(password);
+            if (afterCheck != null) rules = afterCheck;
+            return CompletableFuture.completedFuture(matches);
+        }
+
+        @Override
+        public Access access() {
+            return this;
+        }
+
+        @Override
+        public AccessRules rules() {
+            return rules;
+        }
+
+        @Override
+        public CompletableFuture<Void> change(UnaryOperator<AccessRules> change) {
+            throw new AssertionError("a login changes no rules");
+        }
+
+        @Override
+        public Audit audit() {
+            return UNRESTRICTED.audit();
+        }
     }
 }
