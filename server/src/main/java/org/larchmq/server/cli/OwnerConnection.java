@@ -36,10 +36,11 @@ final class OwnerConnection {
                     .createContext(Caller.OWNER, local.secret(), sessionMode);
         String id = UUID.randomUUID().toString();
         String password = LocalSecret.random().text();
+        // 256 random bits cannot be guessed, so a costly hash would only delay the command
+        String verifier =
+                ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
         Object tlsAddress = AdminClient.of(local)
-                .call(
-                        "connection admit",
-                        Map.of("id", id, "verifier", ScramVerifier.of(password).text()))
+                .call("connection admit", Map.of("id", id, "verifier", verifier))
                 .get("tlsAddress");
         // with TLS, the other brokers' plaintext ports are on their own loopback
         TlsFiles tls = Directory.tlsOf(directory);
