@@ -11,16 +11,16 @@ import picocli.CommandLine;
 class CommandLineTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
+    private final CommandLine commands = Rigs.commandLine();
 
     private int run(String... args) {
-        CommandLine commands = Rigs.commandLine();
         commands.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
         return commands.execute(args);
     }
 
     @Test
     void everyRigHasHelp() {
-        for (String rig : Rigs.commandLine().getSubcommands().keySet()) {
+        for (String rig : commands.getSubcommands().keySet()) {
             if (List.of("idle-connections", "attacker", "tls-attacker").contains(rig)) continue; // not for people
             assertThat(run(rig, "--help")).as(rig).isZero();
         }

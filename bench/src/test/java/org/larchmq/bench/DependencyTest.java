@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 class DependencyTest {
-    private final JavaClasses bench = new ClassFileImporter()
+    private static final JavaClasses BENCH = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("org.larchmq.bench");
 
@@ -33,11 +33,11 @@ class DependencyTest {
                         "jakarta.transaction..",
                         "com.arjuna..",
                         "javax.naming..")
-                .check(bench);
+                .check(BENCH);
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("org.larchmq.bench.(**)").should().beFreeOfCycles().check(bench);
+        slices().matching("org.larchmq.bench.(**)").should().beFreeOfCycles().check(BENCH);
     }
 }

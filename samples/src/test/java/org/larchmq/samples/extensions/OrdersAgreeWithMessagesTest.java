@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ import org.larchmq.jms.extension.TransactionalProducer;
 
 /** A message is delivered if, and only if, its order is in the database, row by row, however the local transaction ends. */
 @Timeout(120)
+@Tag("slow")
 class OrdersAgreeWithMessagesTest {
     private static final int SENDERS = 6, ORDERS_OF_EACH = 100;
     private static final long SOON = 10_000;
