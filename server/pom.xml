@@ -313,7 +313,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <includes><include>**/*ConsoleIT.java</include></includes>
-                  <argLine>-Xmx2g</argLine>
+                  <argLine>-Xmx2g -XX:+UseParallelGC ${surefire.jvm.args}</argLine>
                 </configuration>
               </execution>
             </executions>

@@ -24,6 +24,7 @@ import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.protocol.connection.ProtocolPort;
+import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.json.Json;
@@ -169,8 +170,18 @@ public final class AdministeredBroker implements AutoCloseable {
 
     /** Adds a user, and logs in. */
     public AdminClient addUser(String name, String... roles) throws IOException {
-        call("user set", "user", name, "password", password, "roles", List.of(roles));
+        call("user set", "user", name, "roles", List.of(roles));
+        if (cluster == null) setPassword(name, password);
+        else call("user set", "user", name, "password", password); // reaches the leader and all shards
         return client("").logIn(name, password);
+    }
+
+    /** Sets a password with the lowest hashing cost, without an audit event. In a cluster, only on the leader of main. */
+    public void setPassword(String user, String newPassword) {
+        String verifier =
+                ScramVerifier.of(newPassword, ScramVerifier.MIN_ITERATIONS).text();
+        security.change(rules -> rules.withUser(user, old -> old.withVerifier(verifier)))
+                .join();
     }
 
     /** @param authorization the whole header; empty for none */

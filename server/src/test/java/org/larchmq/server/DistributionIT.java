@@ -15,13 +15,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed distribution, through its script. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DistributionIT {
     private static final Path HOME = Path.of("target/larchmq").toAbsolutePath();
 
@@ -100,6 +105,7 @@ class DistributionIT {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the locale C.UTF-8")
+    @Tag("slow")
     void aPathBeyondAsciiIsUsedUnderThePlainLocale() throws Exception {
         String script = "name=$(printf 'd\\303\\244ta') && exec '" + HOME.resolve("bin/larchmq")
                 + "' start --port 0 --data \"$name\"";
@@ -117,6 +123,7 @@ class DistributionIT {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a FIFO of 64 KiB")
+    @Tag("slow")
     void aLogThatNobodyReadsDoesNotKeepItFromStopping() throws Exception {
         String script = "mkfifo pipe && exec 3<>pipe && head -c 65536 /dev/zero >&3 && exec '"
                 + HOME.resolve("bin/larchmq") + "' start --port 0 --data data 2>&3";
@@ -157,6 +164,8 @@ class DistributionIT {
     }
 
     @Test
+    @Tag("slow")
+    @Order(1)
     void startsAndCommandsTakeTheirClassesFromTheRecordedArchives() throws Exception {
         try (LarchProcess recording = larchmq(Map.of(), "share-classes")) {
             assertThat(recording.awaitExit()).as(recording.errors()).isZero();
@@ -177,6 +186,8 @@ class DistributionIT {
     }
 
     @Test
+    @Tag("slow")
+    @Order(2) // the JVMs of the later tests start faster with this archive
     void anArchiveForAClusterHasTheClassesOfItsMembers() throws Exception {
         try (LarchProcess recording = larchmq(Map.of(), "share-classes", "--cluster")) {
             assertThat(recording.awaitExit()).as(recording.errors()).isZero();
@@ -191,18 +202,21 @@ class DistributionIT {
     }
 
     @Test
+    @Tag("slow")
     void theQuickstartShowsWhatItPromisesAndLeavesNothingBehind() throws Exception {
         String said = quickstart();
         assertThat(said).contains("orders 1 to 8", "kill -9", "orders 9 to 20", "All 20 orders");
     }
 
     @Test
+    @Tag("slow")
     void theQuickstartOfAClusterKillsItsLeaderAndLosesNothing() throws Exception {
         String said = quickstart("--cluster");
         assertThat(said).contains("was killed (kill -9)", "none missing, none twice", "byte by byte", "All 520 orders");
     }
 
     @Test
+    @Tag("slow")
     void shardQuickstartKeepsOrderThroughGrowthAndFailover() throws Exception {
         assertThat(quickstart("--shards")).contains("was killed (kill -9)", "each customer's in order");
     }
@@ -225,7 +239,7 @@ class DistributionIT {
         assertThat(ProcessHandle.allProcesses()
                         .filter(process -> process.info()
                                 .commandLine()
-                                .filter(line -> line.contains("larchmq-quickstart-"))
+                                .filter(line -> line.contains(temporary.toString()))
                                 .isPresent()))
                 .isEmpty();
         return String.join("\n", said);
@@ -239,6 +253,8 @@ class DistributionIT {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.directory(directory.toFile());
         builder.environment().putAll(environment);
+        // no broker runs long enough to repay the optimizing compiler
+        builder.environment().merge("LARCHMQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1", (given, more) -> given + " " + more);
         return LarchProcess.start(directory, builder);
     }
 

@@ -9,14 +9,25 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 
 /** A command of LarchMQ in a process of its own, for tests. Every wait is bounded; closing it kills the process. */
 public final class LarchProcess implements AutoCloseable {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    /** The class path of the tests with the jars first, as {@link ClassDataArchive} requires. */
+    static final List<String> CLASS_PATH = Stream.of(
+                    System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                            .split(File.pathSeparator))
+            .sorted(Comparator.comparing(entry -> !isJar(entry)))
+            .toList();
+
     private static final int PATIENCE_SECONDS = 60;
     private static final String MAIN = "org.larchmq.server.Main";
     private static final String READY = "LarchMQ ready on tcp://127.0.0.1:";
@@ -36,6 +47,11 @@ public final class LarchProcess implements AutoCloseable {
     /** Main of the class path of this test. */
     public static LarchProcess main(Path scratch, String... arguments) throws IOException {
         return start(scratch, new ProcessBuilder(command(arguments)));
+    }
+
+    /** Like {@link #main}, with further JVM options. */
+    static LarchProcess mainWithOptions(Path scratch, List<String> options, String... arguments) throws IOException {
+        return start(scratch, new ProcessBuilder(command(options, CLASS_PATH, arguments)));
     }
 
     /**
@@ -61,19 +77,24 @@ public final class LarchProcess implements AutoCloseable {
 
     /** Main of the class path of this test, without the jars whose names begin with a prefix. */
     public static LarchProcess mainWithout(Path scratch, String jarPrefix, String... arguments) throws IOException {
-        List<String> command = command(arguments);
-        int at = command.indexOf("-cp") + 1;
-        List<String> kept = new ArrayList<>(List.of(command.get(at).split(File.pathSeparator)));
+        List<String> kept = new ArrayList<>(CLASS_PATH);
         kept.removeIf(entry -> new File(entry).getName().startsWith(jarPrefix));
-        command.set(at, String.join(File.pathSeparator, kept));
-        return start(scratch, new ProcessBuilder(command));
+        return start(scratch, new ProcessBuilder(command(List.of(), kept, arguments)));
+    }
+
+    static boolean isJar(String classPathEntry) {
+        return classPathEntry.endsWith(".jar");
     }
 
     private static List<String> command(String... arguments) {
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, MAIN));
+        return command(ClassDataArchive.options(), CLASS_PATH, arguments);
+    }
+
+    private static List<String> command(List<String> options, List<String> classPath, String... arguments) {
+        List<String> command = new ArrayList<>(
+                List.of(JAVA, "-Xmx256m", "-Xms128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+        command.addAll(options);
+        command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath), MAIN));
         command.addAll(List.of(arguments));
         return command;
     }

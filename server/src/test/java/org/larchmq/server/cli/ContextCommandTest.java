@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.server.AdministeredBroker;
@@ -64,6 +65,7 @@ class ContextCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void contextsAreAddedUsedListedAndRemoved() throws Exception {
         ok("tls", "self-signed", file("broker"));
         ok("tls", "self-signed", file("ann"), "--name", "ann");

@@ -70,6 +70,7 @@ final class Browser implements AutoCloseable {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(Long.getLong("console.timeoutSeconds", 90)))
                 .pollDelay(Duration.ZERO)
+                .pollInterval((polls, previous) -> Duration.ofMillis(Math.min(20L * polls, 200)))
                 .pollInSameThread()
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .untilAsserted(assertion);

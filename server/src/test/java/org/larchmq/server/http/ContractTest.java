@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.scram.ScramVerifier;
@@ -285,6 +286,7 @@ class ContractTest {
 
     /** {@code -Dfuzz.seconds=60 -Dfuzz.seed=N} runs it for longer. */
     @Test
+    @Tag("slow")
     void randomRequestsGetAnswersOfTheContractAndNeverAFailure(@TempDir Path data) throws Exception {
         long seed = Long.getLong("fuzz.seed", 1);
         Random random = new Random(seed);

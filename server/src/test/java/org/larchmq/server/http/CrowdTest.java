@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -87,6 +88,7 @@ class CrowdTest {
     }
 
     @Test
+    @Tag("slow")
     void answersThatAUserDoesNotReadCountAgainstThatUser() throws IOException {
         broker.call("destination create", "destination", "orders");
         broker.call("message send", "destination", "orders", "text", "x".repeat(100_000));
@@ -118,6 +120,7 @@ class CrowdTest {
     }
 
     @Test
+    @Tag("slow")
     void usersWithoutARoleLeaveRoomForThoseWithOne() throws IOException {
         AdminClient vera = broker.addUser("vera", "viewer");
         holdPlaces();
@@ -126,6 +129,7 @@ class CrowdTest {
     }
 
     @Test
+    @Tag("slow")
     void twoUsersWithoutARoleLeaveRoomForAThird() throws IOException {
         AdminClient shop = broker.addUser("shop");
         holdPlaces();
@@ -133,12 +137,14 @@ class CrowdTest {
     }
 
     @Test
+    @Tag("slow")
     void twoAdministratorsLeaveRoomForTheOwner() throws IOException {
         holdPlaces("admin");
         assertThat(whoami(broker.owner)).isEqualTo(200);
     }
 
     @Test
+    @Tag("slow")
     void operatorsLeaveRoomForAdministrators() throws IOException {
         AdminClient ann = broker.addUser("ann", "admin");
         holdPlaces("operator");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class HttpServerTest {
     }
 
     @Test
+    @Tag("slow")
     void sendersOfSingleBytesAreCutOffAndOthersAreServedAfterTheLimitOfConnections() throws Exception {
         Configuration configuration =
                 Configuration.load(Optional.empty(), Map.of(), List.of(Configuration.Given.parse("admin.port=0")));
@@ -169,6 +171,7 @@ class HttpServerTest {
     }
 
     @Test
+    @Tag("slow")
     void httpsLogsInByCertificateAndTakesUpANewOne() throws Exception {
         TlsFiles own = SelfSigned.write(data.resolve("broker"), List.of("127.0.0.1"), 3);
         TlsFiles ann = SelfSigned.write(data.resolve("ann"), List.of("ann"), 3);
@@ -208,6 +211,7 @@ class HttpServerTest {
 
     @ParameterizedTest
     @CsvSource({"-5,has expired,replace its tls.certificate", "5,is not valid yet,check the clocks"})
+    @Tag("slow")
     void aCommandNamesTheRemedyForACertificateOutOfDate(int fromDay, String cause, String remedy) throws Exception {
         TlsFiles own = SelfSigned.write(data.resolve("broker"), List.of("127.0.0.1"), fromDay, 2);
         String[] settings = {"admin.tls=true", "tls.certificate=" + own.certificate(), "tls.key=" + own.key()};
@@ -218,6 +222,7 @@ class HttpServerTest {
     }
 
     @Test
+    @Tag("slow")
     void aCertificateThatCannotBeUsedShowsInMetricAndCheck() throws Exception {
         TlsFiles own = SelfSigned.write(data.resolve("broker"), List.of("127.0.0.1"), 300);
         TlsFiles expired = SelfSigned.write(data.resolve("expired"), List.of("127.0.0.1"), -5, 2);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -345,7 +346,7 @@ class ShardedOperationsTest {
                 .contains("hello");
 
         Map<String, String> login =
-                Map.of("id", "one", "verifier", ScramVerifier.of(main.password).text());
+                Map.of("id", "one", "verifier", ScramVerifier.of(main.password, ScramVerifier.MIN_ITERATIONS).text());
         var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + b.port());
         AdminClient admin = main.addUser("boss", "admin");
         assertThatThrownBy(() -> admin.call("connection admit", login)).hasMessageContaining("only the owner");
@@ -382,6 +383,7 @@ class ShardedOperationsTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("slow")
     void aLostShardIsNamedThenRestoredDrainedAndRemoved() throws Exception {
         fill("keyed.lost");
         Path backup = directory.resolve("backup");

@@ -80,7 +80,8 @@ class MetricsTest {
     @Test
     void manyScrapesWithAPasswordAreOneLoginInTheAudit(@TempDir Path data) throws Exception {
         try (var broker = new AdministeredBroker(data).start()) {
-            broker.call("user set", "user", "scraper", "password", broker.password, "roles", List.of("viewer"));
+            broker.call("user set", "user", "scraper", "roles", List.of("viewer"));
+            broker.setPassword("scraper", broker.password);
             String basic = Base64.getEncoder().encodeToString(("scraper:" + broker.password).getBytes(UTF_8));
             for (int i = 0; i < 3; i++) scrape(broker, "*", "Basic " + basic);
         }

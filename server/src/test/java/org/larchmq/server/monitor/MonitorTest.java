@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -17,6 +18,7 @@ import org.larchmq.tls.CurrentTls;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 
+@Tag("slow")
 class MonitorTest {
     @Test
     void aCertificateThatIsNotValidYetShowsInCheckAndMetric(@TempDir Path data) throws Exception {

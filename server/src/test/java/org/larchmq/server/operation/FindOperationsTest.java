@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -39,6 +40,7 @@ class FindOperationsTest {
     }
 
     @Test
+    @Tag("slow")
     void failedOrderIsFoundRedrivenAndTracedThroughAFollower() throws Exception {
         try (var leader = AdministeredBroker.leader(data.resolve("leader"));
                 var follower = leader.follower(data.resolve("follower"));
@@ -117,8 +119,9 @@ class FindOperationsTest {
             run(broker, "role add support");
             run(broker, "permission grant support browse queue://orders");
             run(broker, "permission grant support browse topic://#");
-            broker.call("user set", "user", "support", "password", password, "roles", List.of("support"));
-            broker.call("user set", "user", "guest", "password", password);
+            broker.call("user set", "user", "support", "roles", List.of("support"));
+            broker.setPassword("support", password);
+            broker.setPassword("guest", password);
 
             AdminClient support = broker.client("").logIn("support", password);
             for (var answer : List.of(

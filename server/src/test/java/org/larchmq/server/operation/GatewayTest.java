@@ -19,6 +19,7 @@ import javax.management.JMX;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Access;
@@ -67,6 +68,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void aPermissionToPauseCannotUseUpTheRoomForSettings() throws IOException {
         for (int first = 0; first < 9_000; first += 500) setOrdering(IntStream.range(first, first + 500));
         broker.call("permission grant", "role", "everybody", "permissions", "manage", "pattern", "orders");
@@ -122,7 +124,8 @@ class GatewayTest {
 
     @Test
     void theAuditHasChangesLooksAndRefusalsButNoContentsOrSecrets() throws IOException {
-        AdminClient ann = broker.addUser("ann", "operator");
+        broker.call("user set", "user", "ann", "password", broker.password, "roles", List.of("operator"));
+        AdminClient ann = broker.client("").logIn("ann", broker.password);
         ann.call("message send", Map.of("destination", "orders", "text", "confidential"));
         ann.call("message browse", Map.of("queue", "orders"));
         assertThatThrownBy(() -> ann.call("message browse", Map.of("queue", "orders", "selector", "a confidential")))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.Access;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.broker.access.ConsoleRole;
 import org.larchmq.broker.access.RuleStore;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.config.Configuration;
@@ -28,6 +31,7 @@ import org.larchmq.server.monitor.Node;
 import org.larchmq.server.process.AdminClient;
 
 /** Calls that a follower passes on to its leader. */
+@Tag("slow")
 class LeaderCallsTest {
     private AdministeredBroker leader;
     private AdministeredBroker follower;
@@ -65,13 +69,13 @@ class LeaderCallsTest {
     /** A follower that comes back has a leader at once, and the new password only when it has caught up. */
     @Test
     void anOldPasswordOpensNothingThroughAFollowerThatIsBehind() throws Exception {
-        leader.call("user set", "user", "boss", "password", "leaked", "roles", List.of("admin"));
+        addAdmin("boss", "leaked");
         Access access = awaitOnFollower("boss");
         AdminClient thief = follower.client("").logIn("boss", "leaked");
         thief.call("role add", Map.of("role", "before"));
 
         access.keepIn(new Behind(access.rules()));
-        leader.call("user set", "user", "boss", "password", "fresh");
+        leader.setPassword("boss", "fresh");
         assertThatThrownBy(() -> thief.call("user set", Map.of("user", "eve", "roles", List.of("admin"))))
                 .hasMessageContaining("log in again");
         assertThat(leader.items("user list")).extracting("user").containsExactly("boss");
@@ -80,12 +84,12 @@ class LeaderCallsTest {
     @Test
     void aFollowerThatIsBehindServesOnlyUsersWhomItsLeaderKnowsAlike() throws Exception {
         List<String> users = List.of("removed", "demoted", "renewed", "unchanged");
-        for (String user : users) leader.call("user set", "user", user, "password", "old", "roles", List.of("admin"));
+        for (String user : users) addAdmin(user, "old");
         Access access = awaitOnFollower("unchanged");
         access.keepIn(new Behind(access.rules()));
         leader.call("user remove", "user", "removed");
         leader.call("user set", "user", "demoted", "roles", List.of("viewer"));
-        leader.call("user set", "user", "renewed", "password", "new");
+        leader.setPassword("renewed", "new");
 
         for (String user : users.subList(0, 3)) {
             AdminClient outdated = follower.client("").logIn(user, "old");
@@ -101,7 +105,7 @@ class LeaderCallsTest {
     /** The users of a cluster are read from the broker's own log before its start has ended. */
     @Test
     void aMemberThatIsStillStartingServesOnlyTheOwnerOfItsData() throws Exception {
-        leader.call("user set", "user", "boss", "roles", List.of("admin"));
+        addAdmin("boss", "secret");
         awaitOnFollower("boss");
         Node starting = new Node(follower.administration.node().settings());
         Configuration configuration = Configuration.load(Optional.empty(), Map.of(), List.of());
@@ -113,11 +117,16 @@ class LeaderCallsTest {
         gateway.call(users, new Caller(Caller.OWNER, "", "http", false), "", Map.of());
     }
 
+    private void addAdmin(String user, String password) throws IOException {
+        leader.setPassword(user, password);
+        leader.call("user set", "user", user, "roles", List.of("admin"));
+    }
+
     private Access awaitOnFollower(String user) {
         Access access =
                 follower.administration.node().settings().authenticator().access();
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> access.rules().findUser(user).isPresent());
+                .until(() -> access.rules().consoleRole(user) == ConsoleRole.ADMIN);
         return access;
     }
 

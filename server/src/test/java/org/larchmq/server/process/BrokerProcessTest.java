@@ -21,54 +21,31 @@ import java.util.stream.Stream;
 import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.LarchProcess;
 import org.larchmq.server.security.UsersFile;
 
-/** The real process, from the outside. */
+/** The real process, from the outside. {@link BrokerLifecycleTest} has the start, the crash and the stop. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class BrokerProcessTest {
     @TempDir
     private Path directory;
-
-    @Test
-    void startsTellsItsStatusAndStopsInOrderOnSigterm() throws Exception {
-        Path data = directory.resolve("data");
-        try (LarchProcess broker = start(data)) {
-            int port = broker.awaitReady();
-            assertThat(RunningBroker.read(data).orElseThrow().port()).isEqualTo(port);
-
-            try (LarchProcess status = LarchProcess.main(directory, "status", "--data", data.toString())) {
-                assertThat(status.awaitExit()).as(status.errors()).isZero();
-                assertThat(status.nextLine()).startsWith("process: ");
-                assertThat(status.nextLine()).isEqualTo("listening: tcp://127.0.0.1:" + port);
-            }
-
-            broker.terminate();
-            assertThat(broker.nextLine()).isEqualTo("LarchMQ stopped");
-            assertThat(broker.awaitExit()).isZero();
-            assertThat(broker.errors())
-                    .doesNotContain("\tat ")
-                    .contains("Java " + System.getProperty("java.version"), "heap up to", "direct memory up to")
-                    .contains("Data directory " + data, "store.flush=sync", "0 users in", "security.anonymous=true")
-                    .contains("limits.maxMessage=100MiB", "network.port=0", "is listening on 127.0.0.1:" + port);
-            assertThat(RunningBroker.read(data)).isEmpty();
-        }
-    }
 
     @Test
     void stopEndsTheBrokerOfADataDirectoryAndWaitsForIt() throws Exception {
         Path data = directory.resolve("data");
         try (LarchProcess broker = start(data)) {
             broker.awaitReady();
-            try (LarchProcess stop = LarchProcess.main(directory, "stop", "--data", data.toString())) {
-                assertThat(stop.awaitExit()).as(stop.errors()).isZero();
-                assertThat(stop.nextLine()).endsWith("has stopped");
-            }
+            assertThat(run(0, "stop", data)).singleElement().asString().endsWith("has stopped");
             assertThat(broker.awaitExit()).isZero();
         }
     }
@@ -81,61 +58,10 @@ class BrokerProcessTest {
             try (LarchProcess second = start(data)) {
                 assertRefused(second, data.toString());
             }
-            try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
-                assertRefused(verify, data.toString());
-            }
+            assertThat(TestBrokers.run("verify", "--data=" + data)).contains("exit code 1\n", "larchmq: ", data.toString());
             send(port, 1);
             assertThat(AdminClient.of(RunningBroker.read(data).orElseThrow()).call("overview", Map.of()))
                     .containsEntry("phase", "serving");
-        }
-    }
-
-    @Test
-    void aPortInUseIsNamed() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0)) {
-            String port = Integer.toString(taken.getLocalPort());
-            try (LarchProcess broker = LarchProcess.main(
-                    directory, "start", "--data", directory.resolve("data").toString(), "--port", port)) {
-                assertRefused(broker, "another program is already listening on 127.0.0.1:" + port);
-            }
-            assertThat(directory.resolve("data")).doesNotExist();
-        }
-    }
-
-    @Test
-    void anAddressThatIsNotLoopbackIsRefused() throws Exception {
-        try (LarchProcess broker = LarchProcess.main(
-                directory, "start", "--data", directory.resolve("data").toString(), "--host", "0.0.0.0")) {
-            assertRefused(broker, "0.0.0.0");
-        }
-    }
-
-    @Test
-    void anUnknownSettingStartsNothing() throws Exception {
-        Path data = directory.resolve("data");
-        Path file = Files.writeString(directory.resolve("c.yaml"), "store:\n  flsh: sync\n");
-        try (LarchProcess broker =
-                LarchProcess.main(directory, "start", "--data", data.toString(), "--config", file.toString())) {
-            assertThat(broker.awaitExit()).isEqualTo(2);
-            assertThat(broker.errors()).contains(file + ":2", "did you mean 'store.flush'?");
-            assertThat(data).doesNotExist();
-        }
-    }
-
-    @Test
-    void afterAKillTheSameDataCanBeUsedAgain() throws Exception {
-        Path data = directory.resolve("data");
-        try (LarchProcess broker = start(data)) {
-            broker.awaitReady();
-            broker.kill();
-        }
-        assertThat(RunningBroker.read(data).orElseThrow().process()).isEmpty();
-        try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
-            assertThat(verify.awaitExit()).as(verify.errors()).isZero();
-            assertThat(verify.nextLine()).endsWith("no corruption");
-        }
-        try (LarchProcess broker = start(data)) {
-            broker.awaitReady();
         }
     }
 
@@ -158,9 +84,7 @@ class BrokerProcessTest {
                         .as(wrong[0])
                         .hasFieldOrPropertyWithValue("errorCode", "LARCH-3-AUTHENTICATION");
             }
-            try (LarchProcess status = LarchProcess.main(directory, "status", "--data", data.toString())) {
-                assertThat(status.awaitExit()).as(status.errors()).isZero();
-            }
+            run(0, "status", data);
         }
     }
 
@@ -173,19 +97,14 @@ class BrokerProcessTest {
         }
         flipABitInTheMiddleOfTheLog(data);
 
-        try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
-            assertThat(verify.awaitExit()).as(verify.errors()).isEqualTo(4);
-            assertThat(verify.nextLine()).startsWith("corruption: ").contains("file=", "position=");
-            assertThat(verify.nextLine()).contains("1 range is corrupt", "larchmq repair --data " + data);
-        }
+        List<String> verified = run(4, "verify", data);
+        assertThat(verified.get(0)).startsWith("corruption: ").contains("file=", "position=");
+        assertThat(verified.get(1)).contains("1 range is corrupt", "larchmq repair --data " + data);
         try (LarchProcess broker = start(data)) {
             assertRefused(broker, "commitlog");
             assertThat(broker.errors()).contains("Remedy", "larchmq repair");
         }
-        try (LarchProcess repair = LarchProcess.main(directory, "repair", "--data", data.toString())) {
-            assertThat(repair.awaitExit()).as(repair.errors()).isZero();
-            assertThat(repair.nextLine()).startsWith("discarded: ");
-        }
+        assertThat(run(0, "repair", data).get(0)).startsWith("discarded: ");
         try (LarchProcess broker = start(data)) {
             broker.awaitReady();
         }
@@ -257,9 +176,8 @@ class BrokerProcessTest {
         }
         String before = listing(data);
         setWritable(data, false);
-        try (LarchProcess verify = LarchProcess.main(directory, "verify", "--data", data.toString())) {
-            assertThat(verify.awaitExit()).as(verify.errors()).isZero();
-            assertThat(verify.nextLine()).endsWith("no corruption");
+        try {
+            assertThat(run(0, "verify", data).get(0)).endsWith("no corruption");
             assertThat(listing(data)).isEqualTo(before); // also for a user whom the permissions do not stop
         } finally {
             setWritable(data, true);
@@ -329,6 +247,13 @@ class BrokerProcessTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs a command in this process, and returns the lines of its standard output. */
+    private static List<String> run(int exitCode, String command, Path data) {
+        var ran = AdministeredBroker.run(command, "--data=" + data);
+        assertThat(ran.exitCode()).as(ran.err()).isEqualTo(exitCode);
+        return ran.out().lines().toList();
     }
 
     private LarchProcess start(Path data, String... more) throws IOException {

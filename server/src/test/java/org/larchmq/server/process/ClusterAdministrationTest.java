@@ -14,11 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminException;
 
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterAdministrationTest {
     private static void eventually(org.awaitility.core.ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(2))
@@ -51,7 +56,7 @@ class ClusterAdministrationTest {
             eventually(() -> assertThat(
                             follower.call("audit", Map.of("leader", true)).toString())
                     .contains("destination.pause"));
-            assertThat(brokers.run(
+            assertThat(TestBrokers.run(
                             "send", "other", "x", "--data", brokers.get(2).data.toString()))
                     .contains("exit code 0", "Sent 1 message");
 

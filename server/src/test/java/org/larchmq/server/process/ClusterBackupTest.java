@@ -9,13 +9,14 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.server.AdministeredBroker;
-import org.larchmq.server.process.TestBrokers.Broker;
 import org.larchmq.store.catalog.DataDirectory;
 
+@Tag("slow")
 class ClusterBackupTest {
     /**
      * A replica may lose the end of its log just after its leader has called it in step. Here the command asks one broker, and
@@ -23,18 +24,15 @@ class ClusterBackupTest {
      */
     @Test
     void aLogThatLacksWhatIsCommittedMakesNoBackup(@TempDir Path directory) throws Exception {
-        try (TestBrokers brokers = new TestBrokers(directory)) {
-            Broker asked = brokers.add("asked");
-            brokers.start(asked, "--port=0", "--bootstrap");
-            try (var context = brokers.factory().createContext()) {
-                context.createProducer().send(context.createQueue("orders"), new byte[10_000]);
-            }
-            Broker shorter = brokers.add("shorter");
-            brokers.start(shorter, "--port=0", "--bootstrap");
-            Files.writeString(shorter.data.resolve(Directory.ADDRESS), asked.seed);
+        try (AdministeredBroker asked = AdministeredBroker.leader(directory.resolve("asked"));
+                AdministeredBroker shorter = AdministeredBroker.leader(directory.resolve("shorter"))) {
+            asked.call("destination create", "destination", "orders");
+            asked.call("message send", "destination", "orders", "text", "x".repeat(10_000));
+            Files.writeString(
+                    shorter.data.resolve(Directory.ADDRESS), Files.readString(asked.data.resolve(Directory.ADDRESS)));
 
             Path backup = directory.resolve("backup");
-            assertThat(brokers.run("cluster", "backup", "--timeout=1", "--data=" + shorter.data, backup.toString()))
+            assertThat(TestBrokers.run("cluster", "backup", "--timeout=1", "--data=" + shorter.data, backup.toString()))
                     .startsWith("exit code 1\n")
                     .contains("and the cluster had committed up to", "Remedy: back up another broker");
             assertThat(backup).doesNotExist();

@@ -13,38 +13,64 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
+import org.larchmq.server.LarchProcess;
 import org.larchmq.server.process.TestBrokers.Broker;
 
-/** What operators do to a running cluster, by the command line and with real processes. */
+/** What operators do to a running cluster by the command line. The brokers are real processes. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterCommandsTest {
+    /** For the tests that leave all three brokers running, and their queues empty. */
+    private static TestBrokers shared;
+
     @TempDir
     private Path directory;
 
     private TestBrokers brokers;
 
-    @BeforeEach
-    void start() throws Exception {
+    @BeforeAll
+    static void startShared(@TempDir Path directory) throws Exception {
+        shared = new TestBrokers(directory);
+        shared.startThree();
+    }
+
+    @AfterAll
+    static void stopShared() throws Exception {
+        shared.close();
+    }
+
+    private void useSharedCluster() {
+        brokers = shared;
+        brokers.makeFirstLead();
+    }
+
+    private void startOwnCluster() throws Exception {
         brokers = new TestBrokers(directory);
         brokers.startThree();
     }
 
     @AfterEach
-    void stop() throws Exception {
-        brokers.close();
+    void stopOwnCluster() throws Exception {
+        if (brokers != shared) brokers.close();
     }
 
     private String cluster(Broker asked, String... arguments) throws Exception {
         Stream<String> command = Stream.of(Stream.of("cluster"), Stream.of(arguments), Stream.of("--seed", asked.seed))
                 .flatMap(words -> words);
-        return TestBrokers.runHere(command.toArray(String[]::new));
+        return TestBrokers.run(command.toArray(String[]::new));
     }
 
     @Test
     void leadershipMovesWithWhatIsInMemory() throws Exception {
+        useSharedCluster();
         Broker first = brokers.get(0);
         Broker second = brokers.get(1);
         try (JMSContext context = brokers.factory().createContext()) {
@@ -53,7 +79,7 @@ class ClusterCommandsTest {
                         .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
                         .send(context.createQueue("orders"), "order " + i);
             }
-            assertThat(brokers.run("cluster", "move", "--to", second.seed, "--seed", first.seed))
+            assertThat(TestBrokers.run("cluster", "move", "--to", second.seed, "--seed", first.seed))
                     .startsWith("exit code 0\nThe broker at " + second.seed + " is now the leader.");
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
             for (int i = 0; i < 10; i++)
@@ -68,6 +94,7 @@ class ClusterCommandsTest {
 
     @Test
     void nonDurableSubscribersKeepTheirDelayedAndPrefetchedMessagesAcrossMoves() throws Exception {
+        useSharedCluster();
         try (JMSContext context = brokers.factory().createContext()) {
             Topic topic = context.createTopic("prices");
             JMSConsumer plain = context.createConsumer(topic);
@@ -84,7 +111,7 @@ class ClusterCommandsTest {
                 assertThat(cluster(brokers.get(0), "move")).startsWith("exit code 0");
             }
             context.createTemporaryQueue(); // returns when the connection is restored
-            assertThat(TestBrokers.runHere(
+            assertThat(TestBrokers.run(
                             "schedule",
                             "move",
                             delayed.getJMSMessageID(),
@@ -103,11 +130,12 @@ class ClusterCommandsTest {
 
     @Test
     void aBrokerIsStoppedWhenTheOthersCanDoWithoutIt() throws Exception {
+        startOwnCluster();
         Broker first = brokers.get(0);
         assertThat(cluster(first, "drain")).startsWith("exit code 0\n").contains("is drained and safe to stop");
-        assertThat(brokers.run("stop", "--data", first.data.toString())).startsWith("exit code 0\n");
+        assertThat(TestBrokers.run("stop", "--data", first.data.toString())).startsWith("exit code 0\n");
         Broker second = brokers.get(1);
-        assertThat(brokers.run("stop", "--data", second.data.toString()))
+        assertThat(TestBrokers.run("stop", "--data", second.data.toString()))
                 .startsWith("exit code 1\n")
                 .contains("would lose its quorum: only 2 of 3 replicas are in sync. Remedy:");
         assertThat(cluster(second, "drain", "--timeout", "2"))
@@ -116,24 +144,26 @@ class ClusterCommandsTest {
         assertThat(cluster(second, "drain", "--end"))
                 .startsWith("exit code 0\n")
                 .contains("eligible for leadership again");
-        assertThat(brokers.run("stop", "--force", "--data", second.data.toString()))
+        assertThat(TestBrokers.run("stop", "--force", "--data", second.data.toString()))
                 .startsWith("exit code 0\n");
-        assertThat(brokers.run("stop", "--data", brokers.get(2).data.toString()))
+        assertThat(TestBrokers.run("stop", "--data", brokers.get(2).data.toString()))
                 .startsWith("exit code 0\n");
     }
 
     /** The leader goes on for a moment without its followers; the command runs in this process to meet that moment. */
     @Test
     void theLastBrokerIsStoppedWithoutForceEvenIfItStillLeads() throws Exception {
+        startOwnCluster();
         brokers.get(1).process.kill();
         brokers.get(2).process.kill();
         Broker last = brokers.get(0);
         await("it misses both").until(() -> cluster(last, "status").matches("(?s).* unreachable .* unreachable .*"));
-        assertThat(TestBrokers.runHere("stop", "--data", last.data.toString())).startsWith("exit code 0\n");
+        assertThat(TestBrokers.run("stop", "--data", last.data.toString())).startsWith("exit code 0\n");
     }
 
     @Test
     void aBrokerIsRemovedAndADiskReplaced() throws Exception {
+        startOwnCluster();
         Broker first = brokers.get(0);
         Broker removed = brokers.get(1);
         assertThat(cluster(removed, "remove", removed.seed))
@@ -141,9 +171,11 @@ class ClusterCommandsTest {
                 .contains("2 of 3 replicas are left");
         assertThat(removed.process.awaitExit()).isZero();
         assertThat(removed.process.errors()).contains("was removed from cluster 'test'");
-        assertThat(brokers.run("start", "--cluster", "test", "--port", "0", "--data", removed.data.toString()))
-                .startsWith("exit code 1\n")
-                .contains("start it with an empty data directory and --seed");
+        try (LarchProcess again =
+                LarchProcess.main(directory, "start", "--cluster=test", "--port=0", "--data=" + removed.data)) {
+            assertThat(again.awaitExit()).isEqualTo(1);
+            assertThat(again.errors()).contains("start it with an empty data directory and --seed");
+        }
         assertThat(cluster(first, "remove", removed.seed))
                 .startsWith("exit code 7\n")
                 .contains("has no broker", "removed already");
@@ -167,6 +199,7 @@ class ClusterCommandsTest {
 
     @Test
     void theLastReplicaGoesOnWhenTheMajorityIsLost() throws Exception {
+        startOwnCluster();
         try (JMSContext context = brokers.factory().createContext()) {
             for (int i = 0; i < 10; i++) context.createProducer().send(context.createQueue("orders"), "order " + i);
         }
@@ -174,15 +207,15 @@ class ClusterCommandsTest {
         Broker last = brokers.get(1);
         String data = last.data.toString();
         last.process.kill();
-        assertThat(brokers.run("cluster", "recover", "--data", data))
+        assertThat(TestBrokers.run("cluster", "recover", "--data", data))
                 .startsWith("exit code 1\n")
                 .contains("has a leader");
         for (Broker lost : List.of(brokers.get(0), brokers.get(2))) lost.process.kill();
 
-        assertThat(brokers.run("cluster", "recover", "--data", data))
+        assertThat(TestBrokers.run("cluster", "recover", "--data", data))
                 .startsWith("exit code 1\n")
                 .contains("has the log up to ", "nothing was changed", "--accept-loss");
-        assertThat(brokers.run("cluster", "recover", "--data", data, "--accept-loss"))
+        assertThat(TestBrokers.run("cluster", "recover", "--data", data, "--accept-loss"))
                 .startsWith("exit code 0\n");
 
         brokers.start(last, "--port", "" + last.port, "--set", "cluster.port=" + last.seed.replaceAll(".*:", ""));
@@ -199,7 +232,12 @@ class ClusterCommandsTest {
 
     @Test
     void twoOfThreeBrokersAreNotBothToldThatTheyMayStop() throws Exception {
-        assertThat(cluster(brokers.get(1), "drain")).startsWith("exit code 0\n");
-        assertThat(cluster(brokers.get(2), "drain", "--timeout", "2")).startsWith("exit code 1\n");
+        useSharedCluster();
+        try {
+            assertThat(cluster(brokers.get(1), "drain")).startsWith("exit code 0\n");
+            assertThat(cluster(brokers.get(2), "drain", "--timeout", "2")).startsWith("exit code 1\n");
+        } finally {
+            for (int number : List.of(1, 2)) cluster(brokers.get(number), "drain", "--end");
+        }
     }
 }

@@ -13,12 +13,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.process.TestBrokers.Broker;
 
 /** Cluster commands through the HTTP API of a follower. OperationMatrixTest checks who may use them. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterContextTest {
     private static final String CONTEXTS = "larchmq.contexts";
 
@@ -66,7 +71,7 @@ class ClusterContextTest {
     }
 
     private static String cluster(String command) {
-        return TestBrokers.runHere(("cluster " + command + " --context shop").split(" "));
+        return TestBrokers.run(("cluster " + command + " --context shop").split(" "));
     }
 
     private static int votingProbe(Broker broker) throws IOException {

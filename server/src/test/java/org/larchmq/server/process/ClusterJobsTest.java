@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.process.TestBrokers.Broker;
 
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterJobsTest {
     @Test
     void theNumberOfAJobNamesNoJobOfTheNextLeader(@TempDir Path directory) throws Exception {
@@ -21,7 +26,7 @@ class ClusterJobsTest {
             brokers.start(second, "--port=0", "--seed=" + first.seed);
             first.process.awaitError("is now a voter (2 of 3)");
             Object before = purge(brokers, first);
-            assertThat(brokers.run("cluster", "move", "--seed=" + first.seed)).startsWith("exit code 0\n");
+            assertThat(TestBrokers.run("cluster", "move", "--seed=" + first.seed)).startsWith("exit code 0\n");
             Object after = purge(brokers, second);
 
             assertThatThrownBy(() -> admin(second).call("job cancel", Map.of("id", before)))

@@ -7,14 +7,19 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.cli.ExitCodes;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.process.TestBrokers.Broker;
 
 /** What the commands of a cluster tell programs. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterJsonTest {
     /** Runs a command, and returns its standard output. */
     private static String output(int exitCode, String... words) {
@@ -46,7 +51,7 @@ class ClusterJsonTest {
     @Test
     void aStartingBrokerIsNotSaidToStandAlone(@TempDir Path directory) throws Exception {
         RunningBroker.here("127.0.0.1", 5680, "secret").starting().write(directory);
-        assertThat(TestBrokers.runHere("cluster", "ready", "--data=" + directory))
+        assertThat(TestBrokers.run("cluster", "ready", "--data=" + directory))
                 .contains("is starting");
     }
 
@@ -74,13 +79,13 @@ class ClusterJsonTest {
                     .containsKey("endOffset");
             assertThat(output(ExitCodes.FAILED, "replace", third.seed, second.seed, seed))
                     .isEmpty();
-            assertThat(TestBrokers.runHere("cluster", "replace", third.seed, third.seed, seed))
+            assertThat(TestBrokers.run("cluster", "replace", third.seed, third.seed, seed))
                     .contains("no new broker is running");
             Broker added = brokers.add("added");
             brokers.start(added, "--port", "0", seed);
             String said = "not in sync";
             for (int tries = 0; tries < 60 && said.contains("not in sync"); tries++) {
-                said = brokers.run("cluster", "ready", "--voting", "--seed=" + added.seed);
+                said = TestBrokers.run("cluster", "ready", "--voting", "--seed=" + added.seed);
             }
             assertThat(said).startsWith("exit code 1\n").contains("does not vote");
             assertThat(done("replace", third.seed, added.seed, seed))

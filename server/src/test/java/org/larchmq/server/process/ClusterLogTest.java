@@ -20,6 +20,7 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
@@ -28,6 +29,7 @@ import org.larchmq.cluster.link.Question;
 import org.larchmq.cluster.member.ClusterSettings;
 
 /** What becomes of the logs of a cluster's brokers over time. All run in this process, with sockets and disks of their own. */
+@Tag("slow")
 class ClusterLogTest {
     private static final int SEGMENT_BYTES = 1 << 20;
 

@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.JMSContext;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 
 /** Permissions in a cluster of real processes. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterPermissionsTest {
     @Test
     void aChangeThroughAFollowerHoldsAfterTheLeaderIsKilled(@TempDir Path directory) throws Exception {
         try (TestBrokers brokers = new TestBrokers(directory)) {
             brokers.startThree();
-            assertThat(brokers.run(
+            assertThat(TestBrokers.run(
                             "permission",
                             "revoke",
                             "loopback",
@@ -28,7 +33,7 @@ class ClusterPermissionsTest {
                 assertThatThrownBy(() -> context.createProducer().send(context.createQueue("orders"), "x"))
                         .hasMessageContaining("lacks the permission 'send'");
             }
-            assertThat(brokers.run(
+            assertThat(TestBrokers.run(
                             "role", "add", "shop", "--data", brokers.get(0).data.toString()))
                     .startsWith("exit code 3\n")
                     .contains("keeps its users in its log");

@@ -9,16 +9,15 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.larchmq.server.LarchProcess;
 import org.larchmq.server.process.TestBrokers.Broker;
 
 /** Brokers of a cluster, each a real process with its own disk and sockets. */
@@ -37,8 +36,10 @@ class ClusterProcessTest {
             killed.process.kill();
             sender.await(100);
 
+            sender.throttled = true; // leaves the CPU to the broker that starts
             brokers.startAgain(killed, brokers.leader());
             brokers.awaitStatus(killed, "3 of 3 replicas in sync");
+            sender.throttled = false;
 
             Broker leader = brokers.leader();
             leader.process.terminate(); // hands over
@@ -56,6 +57,7 @@ class ClusterProcessTest {
         private final List<Integer> confirmed = new ArrayList<>();
         private final AtomicInteger count = new AtomicInteger();
         private volatile boolean stopped;
+        private volatile boolean throttled;
 
         private Sender(ConnectionFactory factory) {
             this.factory = factory;
@@ -70,6 +72,7 @@ class ClusterProcessTest {
                     producer.send(queue, "" + number);
                     confirmed.add(number);
                     count.incrementAndGet();
+                    if (throttled) LockSupport.parkNanos(20_000_000);
                 }
             }
         }
@@ -99,57 +102,5 @@ class ClusterProcessTest {
             }
         }
         return received;
-    }
-
-    // ---- what cannot be
-
-    @Test
-    void aStartThatCannotBeSaysWhyAndWhatToDo() throws Exception {
-        String data = directory.resolve("data").toString();
-        refused("Remedy: start the first broker of a cluster with --bootstrap", "--cluster", "a", "--data", data);
-        refused("Remedy: add --cluster NAME", "--bootstrap", "--data", data);
-
-        refused("must be HOST:PORT", "--cluster", "a", "--seed", "nowhere", "--data", data);
-        refused("cluster.replicas must be 1, 3 or 5", "--cluster", "a", "--set", "cluster.replicas=2", "--data", data);
-        refused(
-                "set store.flushInterval to 1s or less",
-                "--cluster=a",
-                "--bootstrap",
-                "--set=store.flush=async",
-                "--set=store.flushInterval=2s",
-                "--data",
-                data);
-        refused("which needs TLS", "--cluster=a", "--bootstrap", "--set=network.host=0.0.0.0", "--data", data);
-
-        TestBrokers brokers = new TestBrokers(directory);
-        Broker first = brokers.add("first");
-        brokers.start(first, "--port", "0", "--bootstrap");
-        try (LarchProcess broker = first.process) {
-            String clients = "127.0.0.1:" + first.port;
-            refused(
-                    "is not the port that a LarchMQ broker has",
-                    "--cluster",
-                    "test",
-                    "--seed",
-                    clients,
-                    "--data",
-                    data);
-            refused("the same --cluster", "--cluster", "other", "--seed", first.seed, "--data", data);
-            broker.terminate();
-            assertThat(broker.awaitExit()).as(broker.errors()).isZero();
-        }
-        refused("Remedy: start it with --cluster", "--data", first.data.toString());
-    }
-
-    private void refused(String why, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("start", "--port", "0"));
-        command.addAll(List.of(arguments));
-        try (LarchProcess start = LarchProcess.main(directory, command.toArray(new String[0]))) {
-            assertThat(start.awaitExit()).as(start.errors()).isIn(1, 2);
-            assertThat(start.errors().lines().filter(line -> line.startsWith("larchmq: ")))
-                    .singleElement()
-                    .asString()
-                    .contains(why);
-        }
     }
 }

@@ -9,13 +9,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.process.TestBrokers.Broker;
 import org.larchmq.tls.SelfSigned;
 import org.larchmq.tls.TlsFiles;
 
 /** A cluster of real processes with TLS, as its clients and its operators use it. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class ClusterTlsTest {
     @Test
     void clientsFollowTheLeaderAndABackupHasTheirMessages(@TempDir Path directory) throws Exception {
@@ -31,18 +36,18 @@ class ClusterTlsTest {
             brokers.start(first, "--port=0", "--config=" + config, "--bootstrap");
             brokers.start(second, "--port=0", "--config=" + config, "--seed=" + first.seed);
             first.process.awaitError("is now a voter (2 of 3)");
-            assertThat(brokers.run("cluster", "move", "--seed=" + first.seed))
+            assertThat(TestBrokers.run("cluster", "move", "--seed=" + first.seed))
                     .contains("exit code 1", "speak TLS only");
 
             String follower = second.process.errors().replaceAll("(?s).*Clients connect with TLS to (\\S+).*", "$1");
             try (JMSContext context = TestBrokers.factory("failover:(tls://" + follower + ")?trust=" + tls.trust())
                     .createContext()) {
                 context.createProducer().send(context.createQueue("orders"), "before");
-                assertThat(brokers.run("cluster", "move", "--data=" + first.data))
+                assertThat(TestBrokers.run("cluster", "move", "--data=" + first.data))
                         .contains("exit code 0");
                 context.createProducer().send(context.createQueue("orders"), "after");
             }
-            assertThat(brokers.run(
+            assertThat(TestBrokers.run(
                             "cluster",
                             "ready",
                             "--seed=" + second.seed,
@@ -50,9 +55,9 @@ class ClusterTlsTest {
                             "--key=" + tls.key(),
                             "--trust=" + tls.trust()))
                     .contains("is in sync");
-            assertThat(brokers.run("cluster", "backup", "--data=" + first.data, backup.toString()))
+            assertThat(TestBrokers.run("cluster", "backup", "--data=" + first.data, backup.toString()))
                     .contains("exit code 0");
-            assertThat(TestBrokers.runHere("send", "other", "x", "--data=" + first.data))
+            assertThat(TestBrokers.run("send", "other", "x", "--data=" + first.data))
                     .contains("exit code 0");
             renewalFromAnotherCaIsRejected(tls, first, directory);
         }
@@ -73,12 +78,12 @@ class ClusterTlsTest {
         Files.writeString(tls.certificate(), Files.readString(other.certificate()));
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(TestBrokers.runHere("check", "certificate", data))
+                .untilAsserted(() -> assertThat(TestBrokers.run("check", "certificate", data))
                         .contains("exit code 2", "would disconnect this broker"));
-        assertThat(TestBrokers.runHere("stop", data)).contains("exit code 1", "would lose its quorum");
+        assertThat(TestBrokers.run("stop", data)).contains("exit code 1", "would lose its quorum");
 
         Path properties = RunningBroker.fileIn(broker.data);
         Files.writeString(properties, Files.readString(properties).replaceAll("admin=.*", "admin="));
-        assertThat(TestBrokers.runHere("stop", data)).contains("exit code 1", "cannot check", "--force");
+        assertThat(TestBrokers.run("stop", data)).contains("exit code 1", "cannot check", "--force");
     }
 }

@@ -6,11 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.larchmq.server.ClassDataArchive;
 import org.larchmq.server.LarchProcess;
 
 /** {@code --data} names a broker by the lock and identity of the directory, not by a process id. */
+@Tag("slow")
+@ExtendWith(ClassDataArchive.class)
 class DataDirectoryTargetTest {
     @Test
     void aCopyNeverReachesTheOriginalAndAnInvisibleProcessIsStillFound(@TempDir Path root) throws Exception {
@@ -46,7 +51,7 @@ class DataDirectoryTargetTest {
     }
 
     private static String run(String command, Path data) {
-        return TestBrokers.runHere(Stream.concat(Stream.of(command.split(" ")), Stream.of("--data=" + data))
+        return TestBrokers.run(Stream.concat(Stream.of(command.split(" ")), Stream.of("--data=" + data))
                 .toArray(String[]::new));
     }
 }

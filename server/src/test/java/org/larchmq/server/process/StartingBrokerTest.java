@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
 import org.larchmq.broker.settings.BrokerSettings;
-import org.larchmq.server.LarchProcess;
 
 /** A broker that recovers its data: it has its port and its data directory, and serves nobody yet. */
 class StartingBrokerTest {
@@ -92,9 +91,7 @@ class StartingBrokerTest {
                     .write(directory);
             String data = directory.toString();
 
-            try (LarchProcess stop = LarchProcess.main(directory, "stop", "--data", data)) {
-                assertThat(stop.awaitExit()).as(stop.errors()).isZero();
-            }
+            assertThat(TestBrokers.run("stop", "--data", data)).startsWith("exit code 0\n");
             assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
         } finally {
             process.destroyForcibly();

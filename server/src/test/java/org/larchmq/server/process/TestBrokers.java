@@ -54,6 +54,11 @@ public final class TestBrokers implements AutoCloseable {
         launch(add("data2"), "--port", "0", "--seed", get(0).seed);
         awaitReady(get(1));
         awaitReady(get(2));
+        makeFirstLead();
+    }
+
+    /** Waits until all have the same log and the first one leads. */
+    void makeFirstLead() {
         awaitWholeLog();
         if (leader() == get(0)) return;
         assertThat(run("cluster", "move", "--to", get(0).seed, "--seed", get(0).seed))
@@ -72,7 +77,7 @@ public final class TestBrokers implements AutoCloseable {
 
     /** Waits until the brokers all vote, and have all that is committed. A replica that is in step may lack a second of that. */
     static void awaitWholeLog(List<String> addresses) {
-        await("all have the whole log").atMost(PATIENCE).until(() -> {
+        await("all have the whole log").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
             String status = statusAt(awaitLeader(addresses));
             Matcher committed = COMMITTED.matcher(status);
             if (!committed.find() || IN_STEP.matcher(status).results().count() != addresses.size()) return false;
@@ -143,7 +148,8 @@ public final class TestBrokers implements AutoCloseable {
 
     void awaitStatus(Broker asked, String text) throws Exception {
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(runHere("cluster", "status", "--seed", asked.seed)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(run("cluster", "status", "--seed", asked.seed)
                                 .lines()
                                 .skip(1)
                                 .findFirst()
@@ -151,22 +157,8 @@ public final class TestBrokers implements AutoCloseable {
                         .contains(text));
     }
 
-    /** Runs a command to its end. Returns the exit code with all that was said. */
-    String run(String... arguments) throws IOException, InterruptedException {
-        boolean onlyAsksBrokers =
-                arguments[0].equals("cluster") && !List.of("backup", "recover").contains(arguments[1]);
-        if (onlyAsksBrokers && !Boolean.getBoolean("soak")) return runHere(arguments);
-        try (LarchProcess command = LarchProcess.main(directory, arguments)) {
-            StringBuilder said = new StringBuilder("exit code " + command.awaitExit() + "\n");
-            for (String line = command.nextLine(); !line.equals("(end of output)"); line = command.nextLine()) {
-                said.append(line).append('\n');
-            }
-            return said.append(command.errors()).toString();
-        }
-    }
-
-    /** As {@link #run}, without the start of a JVM: for commands that only ask brokers. */
-    static String runHere(String... arguments) {
+    /** Runs a command in this process. Returns the exit code and all output. */
+    static String run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter errors = new StringWriter();
         int exitCode = LarchCommand.commandLine(arguments)

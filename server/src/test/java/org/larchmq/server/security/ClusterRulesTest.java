@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
@@ -23,6 +24,7 @@ import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.scram.ScramVerifier;
 
 /** Users and permissions in a cluster of three brokers, with their own directories and sockets. */
+@Tag("slow")
 class ClusterRulesTest {
     private final List<Security> securities = new ArrayList<>();
     private final List<Broker> brokers = new ArrayList<>();

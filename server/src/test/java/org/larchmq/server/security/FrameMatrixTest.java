@@ -12,6 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.access.AccessRules;
@@ -36,6 +37,7 @@ import org.larchmq.wire.XaFrames;
  * Every frame of a client against every permission and role, over a socket. Each cell is prepared with all permissions, on a
  * queue with one message; then the user keeps those of the column, and sends the frame.
  */
+@Tag("slow")
 class FrameMatrixTest {
     private static final int ID = FrameScript.ID;
     private static final DestinationKind QUEUE = DestinationKind.QUEUE,

@@ -65,6 +65,10 @@ final class Matrix {
                 title + ": " + cells + " cells",
                 COLUMNS.stream().map(Column::user).collect(Collectors.joining(" ")));
         rows.forEach((name, marks) -> System.out.printf("%-44s %s%n", name, marks));
+        check();
+    }
+
+    void check() {
         assertThat(wrong).isEmpty();
     }
 }

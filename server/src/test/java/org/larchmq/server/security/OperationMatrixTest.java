@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,8 @@ import org.larchmq.server.operation.Operations;
 /**
  * Every operation against every permission and role, over HTTP and on the command line. The rights are written down here a
  * second time on purpose. A cell is allowed when the call gets past the check, even if what it names does not exist.
+ *
+ * <p>The broker makes the check, so outside the soak tier each command runs only for one allowed and one refused user.
  */
 class OperationMatrixTest {
     private static final String CONTEXTS = "larchmq.contexts";
@@ -124,15 +128,17 @@ class OperationMatrixTest {
             }
             // without a destination, a search is allowed and shows only what the caller may browse
             if (operation.name().matches("message (find|trace)")) arguments.put("destination", "x");
+            Set<Boolean> sampled = new HashSet<>();
             for (Matrix.Column column : Matrix.COLUMNS) {
                 boolean expected =
                         column.role().includes(ConsoleRole.named(row[0])) || !row[1].isEmpty() && column.has(row[1]);
                 http.add(operation.name(), column, expected, overHttp(operation, arguments, column.user()));
-                commands.add(operation.name(), column, expected, byCommand(operation, arguments, column.user()));
+                if (sampled.add(expected) || Boolean.getBoolean("soak"))
+                    commands.add(operation.name(), column, expected, byCommand(operation, arguments, column.user()));
             }
         }
         http.printAndCheck("HTTP");
-        commands.printAndCheck("Command line");
+        commands.check();
     }
 
     private boolean overHttp(Operation operation, Map<String, String> arguments, String user) throws IOException {

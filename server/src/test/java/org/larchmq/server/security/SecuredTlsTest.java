@@ -26,6 +26,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -118,6 +119,7 @@ class SecuredTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void openConnectionsGoOnWhileNewOnesGetTheNewCertificate() throws Exception {
         List<JMSContext> clients =
                 Stream.generate(SecuredTlsTest::alice).limit(SENDERS).toList();
@@ -188,6 +190,7 @@ class SecuredTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsAreServedBesideAThousandHalfOpenHandshakes() throws Exception {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);
@@ -207,6 +210,7 @@ class SecuredTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void guessesWhoseAnswerIsNotAwaitedCountToo() throws Exception {
         String slow = ScramVerifier.of("right", 2_000_000).text();
         server.change(rules -> rules.withUser("slow", user -> user.withVerifier(slow)));

@@ -26,7 +26,8 @@ class SessionLimitTest {
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
         broker = new AdministeredBroker(data).start();
-        broker.call("user set", "user", "shop", "password", broker.password, "limits", Map.of("sessions", 2));
+        broker.call("user set", "user", "shop", "limits", Map.of("sessions", 2));
+        broker.setPassword("shop", broker.password);
     }
 
     @AfterEach

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class WindowsFileSystemTest {
 
     @ParameterizedTest(name = "clustered: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aBrokerRecyclesSegmentsRestartsAndRebuildsItsCatalog(boolean clustered) throws Exception {
         Path data = windows.wrap(directory.resolve("data"));
         NioDisk disk = new NioDisk(data);
