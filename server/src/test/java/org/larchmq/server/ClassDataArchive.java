@@ -62,6 +62,7 @@ public final class ClassDataArchive implements BeforeAllCallback {
                 "--set=store.reserved=1MiB",
                 data)) {
             broker.awaitReady();
+            broker.awaitError("This broker is the leader");
             assertThat(AdministeredBroker.run("send", "orders", "x", data).err()).isEmpty();
             assertThat(AdministeredBroker.run("stop", "--force", data).err()).isEmpty();
         }
