@@ -1391,7 +1391,7 @@ paths:
   /api/v1/destination/purge:
     post:
       operationId: destination.purge
-      summary: Delete all pending messages of a queue or subscription; held and delayed ones stay.
+      summary: Delete all pending messages of a queue or subscription, except unacknowledged and delayed ones.
       responses:
         '200':
           description: Done.

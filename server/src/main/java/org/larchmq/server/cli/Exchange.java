@@ -114,7 +114,7 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
         while (job.state() == JobView.State.RUNNING) {
             if (latest != begun)
                 command.getErr()
-                        .println("%,d of at most %,d messages, %,d a second"
+                        .println("%,d of at most %,d messages, %,d per second"
                                         .formatted(job.done(), job.atMost(), job.perSecond())
                                 + shard(" on shard ", begun));
             latest = client.call("job show", arguments);
@@ -132,9 +132,9 @@ record Exchange(AdminClient client, CommandLine command, Output output) {
         PrintWriter out = command.getOut();
         out.println(Tables.printable("Job " + job.id() + where + " (" + job.what() + ") " + Json.word(job.state())
                 + ": " + Words.count(job.done(), "message")));
-        if (job.held() > 0) out.println(Words.count(job.held(), "message") + " stayed with consumers");
+        if (job.held() > 0) out.println("Skipped " + Words.count(job.held(), "unacknowledged message"));
         if (!job.problem().isEmpty())
-            out.println((job.failed() > 0 ? Words.count(job.failed(), "message") + " stayed: " : "")
+            out.println((job.failed() > 0 ? "Failed for " + Words.count(job.failed(), "message") + ": " : "")
                     + Tables.printable(job.problem()));
     }
 

@@ -100,6 +100,12 @@ final class Tables {
         if (item.containsKey("broker") && item.containsKey("clients") && item.get("state") instanceof String state) {
             row.put("state", ReplicaState.fromWire(state).label());
         }
+        if (item.containsKey("waitingLimitReached") && item.get("state") instanceof String state) {
+            row.put("state", DisplayTerms.groupState(state));
+        }
+        if (item.containsKey("used") && item.containsKey("limit")) {
+            row.replaceAll((name, value) -> value instanceof String text ? DisplayTerms.statusText(text) : value);
+        }
         return row;
     }
 
@@ -112,8 +118,7 @@ final class Tables {
 
     /** Units go from the name to the value. */
     private static String label(String name) {
-        return printable(name.replace("lagSeconds", "lagTime")
-                .replaceFirst("^(in|out)PerSecond$", "$1/s")
+        return printable(DisplayTerms.label(name)
                 .replaceFirst("(Bytes|Seconds)$", "")
                 .replaceAll("([a-z])([A-Z])", "$1 $2")
                 .toLowerCase(Locale.ROOT));
@@ -122,6 +127,7 @@ final class Tables {
     private static String cell(String name, Object value) {
         if (isEmpty(value)) return "";
         if (value instanceof Boolean flag) return flag ? "yes" : "no";
+        if (name.equals("damageCheck")) return printable(DisplayTerms.statusText(value.toString()));
         if (value instanceof Long bytes && name.endsWith("Bytes")) return Words.size(bytes);
         if (value instanceof Long seconds && name.endsWith("Seconds")) return Words.age(seconds);
         String text = printable(value.toString());

@@ -34,7 +34,7 @@ final class TopCommand implements Callable<Integer> {
 
     @Option(
             names = "--sort",
-            paramLabel = "FIGURE",
+            paramLabel = "COLUMN",
             description = "Sort order, as for 'destination list'. Default: unsettled.")
     private String sort = "unsettled";
 

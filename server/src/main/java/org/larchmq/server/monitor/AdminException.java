@@ -61,7 +61,7 @@ public final class AdminException extends RuntimeException {
             case CONSUMER_UNKNOWN -> split(AdminError.NOT_FOUND, text, "look it up with 'larchmq connection list'");
             case XA_UNKNOWN -> split(AdminError.NOT_FOUND, text, "look it up with 'larchmq transactions list'");
             case DESTINATION_IN_USE, SUBSCRIPTION_IN_USE ->
-                split(AdminError.IN_USE, text, "see who uses it with 'larchmq consumer list'");
+                split(AdminError.IN_USE, text, "list its consumers with 'larchmq consumer list'");
             case INVALID_SELECTOR ->
                 AdminError.BAD_REQUEST.because(text, "write a JMS selector, such as region = 'eu' AND amount > 100");
             case PROTOCOL -> split(AdminError.BAD_REQUEST, text, "correct the request");

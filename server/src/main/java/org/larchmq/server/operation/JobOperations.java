@@ -63,7 +63,7 @@ final class JobOperations {
         return List.of(
                 destroying(
                                 "destination purge",
-                                "Delete all pending messages of a queue or subscription; held and delayed ones stay.")
+                                "Delete all pending messages of a queue or subscription, except unacknowledged and delayed ones.")
                         .scope(Scope.EVERY_HOLDER)
                         .on(SOURCE, Permission.MANAGE)
                         .with(SUBSCRIPTION, CLIENT, RETAINED)

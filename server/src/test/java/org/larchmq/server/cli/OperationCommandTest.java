@@ -148,10 +148,20 @@ class OperationCommandTest {
         shop.failKey("steps", "order 1");
         shop.sendDelayed("reminders", 3);
         assertThat(ok("status"))
-                .contains("dead letters: 2\n", "held or blocked keys: 1\n")
+                .contains("dead letters: 2\n", "assigned or blocked message groups: 1\n")
                 .containsPattern("delayed messages +3 ")
                 .containsPattern("half messages +0 ")
-                .doesNotContain("key warning");
+                .doesNotContain("message group warning");
+    }
+
+    @Test
+    void statusPrintsStandardTermsAndKeepsItsJson() {
+        String[] released = {"damaged places", "frames arrived in part", "wait for a turn", "a user 1/2 of it"};
+        assertThat(ok("status", "-o", "json")).contains("\"damageCheck\"", "\"keptBy\"").contains(released);
+        assertThat(ok("status"))
+                .contains("scrub: ", "0 corrupt ranges found", "partially received frames", "log segments pinned by:")
+                .doesNotContain("damage", "kept by")
+                .doesNotContain(released);
     }
 
     @Test
@@ -169,7 +179,7 @@ class OperationCommandTest {
                 .endsWith("Would delete 2 messages from queue://orders\n");
         shop.context.createConsumer(shop.context.createQueue("orders"), "n = 0").receive(60_000);
         Ran purge = broker.larchmq("destination", "purge", "orders", "--yes", "--rate", "4");
-        assertThat(purge.out()).contains("done: 2 messages", "1 message stayed with consumers");
+        assertThat(purge.out()).contains("done: 2 messages", "Skipped 1 unacknowledged message");
         assertThat(purge.exitCode()).isEqualTo(ExitCodes.PARTLY);
     }
 
