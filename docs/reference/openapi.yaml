@@ -273,6 +273,7 @@ paths:
           - shards
           - placement
           - transactions
+          - configuration
   /api/v1/history:
     get:
       operationId: history
@@ -4261,6 +4262,7 @@ components:
           - shards
           - placement
           - transactions
+          - configuration
         status:
           type: string
           enum:

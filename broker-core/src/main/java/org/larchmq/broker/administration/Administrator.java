@@ -14,6 +14,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.find.Finder;
 import org.larchmq.broker.placement.PlacementAdmin;
+import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.query.Ages;
 import org.larchmq.broker.query.BranchListing;
 import org.larchmq.broker.query.Census;
@@ -59,6 +60,7 @@ public final class Administrator {
     private final KeyAdministration keys;
     private final Changes changes;
     private final PlacementAdmin placement;
+    private final MissingSettings missingSettings;
     private final long memoryLimitBytes;
 
     public Administrator(
@@ -68,11 +70,13 @@ public final class Administrator {
             BrokerDoor door,
             Timings timings,
             PlacementAdmin placement,
+            MissingSettings missingSettings,
             long memoryLimitBytes) {
         this.rooms = rooms;
         this.shard = rooms.shard();
         this.timings = timings;
         this.placement = placement;
+        this.missingSettings = missingSettings;
         this.memoryLimitBytes = memoryLimitBytes;
         Slices slices = new Slices(shard);
         Ages ages = new Ages(shard);
@@ -161,7 +165,8 @@ public final class Administrator {
                                 memoryLimitBytes),
                         state.schedule().size(),
                         (long) state.branches().size() + state.halves().size(),
-                        timings.snapshot()));
+                        timings.snapshot(),
+                        missingSettings.warning()));
     }
 
     public Page<TransactionView> transactions(int after, int limit) {

@@ -28,6 +28,8 @@ public final class DestinationPolicy {
     /** Deleted destinations are not looked for while fewer than this are remembered. */
     private static final int FEW = 64;
 
+    private static final String DEFAULT_ORIGIN = "default";
+
     private static final Map<DestinationSetting<?>, String> TRACE_TOPIC_DEFAULTS =
             Map.of(DestinationSettings.RETENTION_TIME, "3d", DestinationSettings.RETENTION_SIZE, "1GiB");
 
@@ -39,6 +41,7 @@ public final class DestinationPolicy {
     private final RuleIndex configuredRules;
     private final Set<String> configuredDeadLetterQueues = new HashSet<>();
     private RuleIndex runTimeRules;
+    private Former former; // null while nothing is missing from the configuration
     private Map<Destination, Map<DestinationSetting<?>, Object>> remembered;
 
     /** Values by the texts of all settings, so that destinations with equal settings share one map. */
@@ -51,6 +54,9 @@ public final class DestinationPolicy {
 
     /** @param origin where the value comes from, in the words of an operator */
     public record Effective(DestinationSetting<?> setting, String text, String origin) {}
+
+    /** The configuration together with what has disappeared from it. */
+    private record Former(Map<DestinationSetting<?>, String> ofAll, RuleIndex rules, Set<String> expiryQueues) {}
 
     public DestinationPolicy(BrokerSettings.Destinations configured, RunTimeSettings runTime) {
         this.configured = configured;
@@ -140,7 +146,8 @@ public final class DestinationPolicy {
         catchUp();
         return configuredRules.sets(setting)
                 || runTimeRules.sets(setting)
-                || configured.ofAll().containsKey(setting);
+                || configured.ofAll().containsKey(setting)
+                || former != null && (former.rules.sets(setting) || former.ofAll.containsKey(setting));
     }
 
     /** Takes over what was set at run time. After a single change this reads one rule, after several it reads all. */
@@ -216,41 +223,94 @@ public final class DestinationPolicy {
     }
 
     private List<Effective> explain(boolean isTopic, String destination, boolean isPattern) {
+        Map<DestinationSetting<?>, Effective> found =
+                resolve(configured.ofAll(), configuredRules, isTopic, destination, isPattern);
+        for (Effective each : kept(isTopic, destination, isPattern)) found.put(each.setting, each);
+        return DestinationSettings.all().stream().map(found::get).toList();
+    }
+
+    /** Whether a retention setting of a destination has a value other than by default, even none. */
+    boolean statesRetention(Destination destination) {
+        return destination.isTraceTopic()
+                || explain(destination.isTopic(), destination.name(), destination.isPattern()).stream()
+                        .filter(each -> each.setting == DestinationSettings.RETENTION_TIME
+                                || each.setting == DestinationSettings.RETENTION_SIZE)
+                        .anyMatch(each -> !each.origin.equals(DEFAULT_ORIGIN));
+    }
+
+    /**
+     * Sets the values that have disappeared from the configuration. They apply where their absence would delete data.
+     *
+     * @param missing null for none
+     */
+    void fallBackTo(BrokerSettings.Destinations missing) {
+        remembered = new IdentityHashMap<>();
+        former = null;
+        if (missing == null) return;
+        Map<DestinationSetting<?>, String> ofAll = new HashMap<>(missing.ofAll());
+        ofAll.putAll(configured.ofAll());
+        RuleIndex rules = new RuleIndex(configured.rules());
+        missing.rules().values().forEach((pattern, values) -> {
+            Map<DestinationSetting<?>, String> both = new HashMap<>(values);
+            both.putAll(configured.rules().values().getOrDefault(pattern, Map.of()));
+            rules.put(pattern, both);
+        });
+        Set<String> expiryQueues = new HashSet<>(rules.deadLetterQueues());
+        expiryQueues.addAll(RuleIndex.deadLetterQueuesIn(ofAll));
+        former = new Former(ofAll, rules, expiryQueues);
+    }
+
+    /** The values that a destination has only because of {@link #fallBackTo}. */
+    List<Effective> kept(Destination destination) {
+        return kept(destination.isTopic(), destination.name(), destination.isPattern());
+    }
+
+    private List<Effective> kept(boolean isTopic, String destination, boolean isPattern) {
+        if (former == null) return List.of();
+        var before = resolve(former.ofAll, former.rules, isTopic, destination, isPattern);
+        var now = resolve(configured.ofAll(), configuredRules, isTopic, destination, isPattern);
+        return LossPrevention.SETTINGS.stream()
+                .filter(new LossPrevention(before, now).settingsToKeep(isTopic)::contains)
+                .map(before::get)
+                .map(each -> new Effective(each.setting, each.text, each.origin + " (no longer configured)"))
+                .toList();
+    }
+
+    private Map<DestinationSetting<?>, Effective> resolve(
+            Map<DestinationSetting<?>, String> ofAll,
+            RuleIndex rules,
+            boolean isTopic,
+            String destination,
+            boolean isPattern) {
         catchUp();
-        if (Destination.isTraceTopic(isTopic, destination)) return explainTraceTopic();
+        if (Destination.isTraceTopic(isTopic, destination)) return resolveTraceTopic(rules);
         Map<DestinationSetting<?>, Effective> found = new HashMap<>();
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
-            String ofAll = configured.ofAll().get(setting);
-            if (ofAll != null) found.put(setting, new Effective(setting, ofAll, "all destinations"));
+            String text = ofAll.get(setting);
+            if (text != null) found.put(setting, new Effective(setting, text, "all destinations"));
             else if (setting == DEFAULT_RETENTION.setting && isTopic && hasDefaultRetention.test(destination))
                 found.put(setting, DEFAULT_RETENTION);
-            else found.put(setting, new Effective(setting, setting.defaultText(), "default"));
+            else found.put(setting, new Effective(setting, setting.defaultText(), DEFAULT_ORIGIN));
         }
-        take(
-                isPattern ? configuredRules.covering(destination) : configuredRules.of(isTopic, destination),
-                "rule ",
-                found);
+        take(isPattern ? rules.covering(destination) : rules.of(isTopic, destination), "rule ", found);
         take(
                 isPattern ? runTimeRules.covering(destination) : runTimeRules.of(isTopic, destination),
                 "run time ",
                 found);
-        List<Effective> inOrder = new ArrayList<>();
-        for (DestinationSetting<?> setting : DestinationSettings.all()) inOrder.add(found.get(setting));
-        return inOrder;
+        return found;
     }
 
     /** Only the trace topic's retention can be set, and only by its exact name. */
-    private List<Effective> explainTraceTopic() {
-        Map<DestinationSetting<?>, Effective> set = new HashMap<>();
-        take(traceTopicRules(configuredRules), "rule ", set);
-        take(traceTopicRules(runTimeRules), "run time ", set);
-        set.keySet().retainAll(TRACE_TOPIC_DEFAULTS.keySet());
-        return DestinationSettings.all().stream()
-                .map(setting -> set.getOrDefault(
-                        setting,
-                        new Effective(
-                                setting, TRACE_TOPIC_DEFAULTS.getOrDefault(setting, setting.defaultText()), "default")))
-                .toList();
+    private Map<DestinationSetting<?>, Effective> resolveTraceTopic(RuleIndex rules) {
+        Map<DestinationSetting<?>, Effective> found = new HashMap<>();
+        take(traceTopicRules(rules), "rule ", found);
+        take(traceTopicRules(runTimeRules), "run time ", found);
+        found.keySet().retainAll(TRACE_TOPIC_DEFAULTS.keySet());
+        for (DestinationSetting<?> setting : DestinationSettings.all()) {
+            String text = TRACE_TOPIC_DEFAULTS.getOrDefault(setting, setting.defaultText());
+            found.putIfAbsent(setting, new Effective(setting, text, DEFAULT_ORIGIN));
+        }
+        return found;
     }
 
     private static List<Rule> traceTopicRules(RuleIndex rules) {
@@ -273,7 +333,9 @@ public final class DestinationPolicy {
         catchUp();
         if (destination.isTopic()) return false;
         String name = destination.name();
-        return configuredDeadLetterQueues.contains(name) || runTimeRules.isDeadLetterQueue(name);
+        return configuredDeadLetterQueues.contains(name)
+                || runTimeRules.isDeadLetterQueue(name)
+                || former != null && former.expiryQueues.contains(name);
     }
 
     /** The names of the queues for dead letters and expired messages, whether they exist or not. */
@@ -281,6 +343,7 @@ public final class DestinationPolicy {
         catchUp();
         Set<String> names = new HashSet<>(configuredDeadLetterQueues);
         names.addAll(runTimeRules.deadLetterQueues());
+        if (former != null) names.addAll(former.expiryQueues);
         return Set.copyOf(names);
     }
 }

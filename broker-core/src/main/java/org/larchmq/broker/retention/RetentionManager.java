@@ -20,10 +20,10 @@ import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.RetentionEntry.RetentionStarted;
 import org.larchmq.broker.journal.RetentionEntry.RetentionStopped;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;
-import org.larchmq.broker.state.Subscription;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +41,7 @@ public final class RetentionManager {
 
     private final Foundation shard;
     private final DestinationPolicy policy;
+    private final MissingSettings missing;
     private final RetentionQuota quota;
 
     /** Destinations whose retention could not be started or stopped yet: the log was full, or the feature level too low. */
@@ -54,9 +55,10 @@ public final class RetentionManager {
     private boolean timerRunning;
     private long nextWarningNanos;
 
-    public RetentionManager(Foundation shard, DestinationPolicy policy, RetentionQuota quota) {
+    public RetentionManager(Foundation shard, DestinationPolicy policy, MissingSettings missing, RetentionQuota quota) {
         this.shard = shard;
         this.policy = policy;
+        this.missing = missing;
         this.quota = quota;
         policy.defaultRetentionOf(name -> {
             Destination topic = shard.state().find(true, name);
@@ -93,8 +95,9 @@ public final class RetentionManager {
 
     private boolean wantsRetention(Destination destination) {
         if (destination.kind().isTemporary()) return false;
-        if (destination.isPattern() && destination.subscriptions().stream().noneMatch(Subscription::isDurable))
-            return false;
+        if (missing.keepsRetentionOf(destination)) return true;
+        // a pattern needs a durable subscription to start its retention, but not to keep it
+        if (destination.isPattern() && !destination.hasDurableSubscriptions()) return false;
         return isSet(destination, RETENTION_TIME) || isSet(destination, RETENTION_SIZE);
     }
 

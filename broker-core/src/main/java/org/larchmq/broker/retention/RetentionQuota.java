@@ -48,7 +48,7 @@ public final class RetentionQuota {
      * on what was trimmed so far, so the delay until segments are deleted causes no further trimming.
      */
     private long maxBytes() {
-        long configured = limits.maxBytes() > 0 ? limits.maxBytes() : disk.totalBytes() / 4;
+        long configured = limits.maxBytesOn(disk.totalBytes());
         long spare = Math.max(0, Math.min(disk.usableBytes(), replicaFreeBytes) - headroomBytes);
         return spare > configured / 2 ? configured : 2 * spare;
     }

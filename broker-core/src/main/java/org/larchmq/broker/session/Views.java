@@ -199,9 +199,26 @@ public interface Views {
 
     record Latencies(Buckets flushNanos, Buckets flushBytes, Buckets sendNanos) {}
 
-    /** The figures of a whole shard. @param undecided prepared branches and half messages */
+    /**
+     * The figures of a whole shard.
+     *
+     * @param undecided prepared branches and half messages
+     * @param missingSettings describes the settings that stay in force although they are not configured; empty for none
+     */
     record Figures(
-            Backlog backlog, Counts counts, StoreView store, long delayed, long undecided, Latencies latencies) {}
+            Backlog backlog,
+            Counts counts,
+            StoreView store,
+            long delayed,
+            long undecided,
+            Latencies latencies,
+            String missingSettings) {
+        /** Without missing settings. */
+        public Figures(
+                Backlog backlog, Counts counts, StoreView store, long delayed, long undecided, Latencies latencies) {
+            this(backlog, counts, store, delayed, undecided, latencies, "");
+        }
+    }
 
     /** Writes a destination as administrators name it. */
     static String address(boolean isTopic, String name) {

@@ -20,4 +20,9 @@ public record RetentionLimits(long maxBytes, long maxMessages) {
         BrokerSettings.inRange("store.retentionMax", maxBytes, 0, 1L << 50);
         BrokerSettings.inRange("store.retentionMaxMessages", maxMessages, 1, 1_000_000_000);
     }
+
+    /** The bound on the size, on a file system of so many bytes. */
+    public long maxBytesOn(long diskBytes) {
+        return maxBytes > 0 ? maxBytes : diskBytes / 4;
+    }
 }

@@ -36,6 +36,7 @@ import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.placement.Placement;
 import org.larchmq.broker.policy.DestinationPolicy;
+import org.larchmq.broker.policy.MissingSettings;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Budgets;
 import org.larchmq.broker.retention.RetentionManager;
@@ -90,6 +91,7 @@ public final class Shard {
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
     private final BrokerSettings settings;
+    private final BrokerSettings.Store bounds;
     private final Foundation core;
     private final ShardNetwork network;
     private final Sharding sharding;
@@ -99,6 +101,7 @@ public final class Shard {
     private final CommitLog log;
     private final ShardState state;
     private final DestinationPolicy destinationPolicy;
+    private final MissingSettings missingSettings;
     private final CommitCycle cycle;
     private final Dispatcher dispatcher;
     private final Checkpointer checkpointer;
@@ -160,11 +163,18 @@ public final class Shard {
         this.ownership = new Ownership(sharding, destinationPolicy);
         this.queries = new ShardQueries(sharding, cycle);
         checkpointer.onFlushWanted(cycle::schedule);
-        this.retentionQuota = new RetentionQuota(settings.store().retention(), around.disk(), store.logSettings());
-        this.retention = new RetentionManager(core, destinationPolicy, retentionQuota);
-        destinations.onCreated(retention::applyTo);
+        this.missingSettings = new MissingSettings(
+                state, store.journal(), cycle::schedule, destinationPolicy, settings.destinations());
+        this.bounds = missingSettings.withKeptBounds(settings.store(), around.disk().totalBytes());
+        this.retentionQuota = new RetentionQuota(bounds.retention(), around.disk(), store.logSettings());
+        this.retention = new RetentionManager(core, destinationPolicy, missingSettings, retentionQuota);
+        destinations.onCreated(destination -> {
+            missingSettings.created(destination);
+            retention.applyTo(destination);
+        });
         Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
         checkpointer.onSegmentsDeleted(() -> {
+            if (!cycle.isEnding()) missingSettings.update();
             retention.checkpointed();
             relocation.start();
         });
@@ -187,6 +197,7 @@ public final class Shard {
         this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
         rooms.settings().onChangeOf(name -> {
+            missingSettings.settingChanged(name);
             retention.settingChanged(name);
             forwardedExpiry.schedule();
         });
@@ -215,7 +226,8 @@ public final class Shard {
         this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
         this.administration =
-                () -> new Administrator(rooms, sessions, dispatcher, door, timings, placement.admin(), memoryBytes);
+                () -> new Administrator(
+                        rooms, sessions, dispatcher, door, timings, placement.admin(), missingSettings, memoryBytes);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */
@@ -244,7 +256,7 @@ public final class Shard {
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
         Deduplicator deduplicator = new Deduplicator(
-                core, destinationPolicy, dispatcher.tracer(), settings.store().deduplicationMaxIds());
+                core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
@@ -277,6 +289,7 @@ public final class Shard {
 
     /** Goes on with what recovery found. First of all. */
     void begin() {
+        missingSettings.begin();
         resumable.takeOver(cycle, owed);
         new Redeliveries(dispatcher).recovered();
         retention.applyToAll();

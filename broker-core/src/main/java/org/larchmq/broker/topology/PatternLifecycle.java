@@ -15,8 +15,8 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
 /**
- * Creates the internal topic of a pattern for its first subscriber, and deletes it about a minute after the last one left.
- * The delay spares short-lived and reconnecting subscribers the log entries. Confined to the shard's event loop.
+ * Creates the internal topic of a pattern for its first subscriber, and deletes it about a minute after the last one left,
+ * unless it retains messages. The delay spares short-lived and reconnecting subscribers the log entries. Confined to the shard's event loop.
  */
 @NullMarked
 public final class PatternLifecycle {
@@ -72,7 +72,8 @@ public final class PatternLifecycle {
         return new ProtocolException(
                 ErrorCode.LIMIT_REACHED,
                 "cannot subscribe to '" + pattern + "': subscriptions already use " + limit
-                        + ", which is the maximum; use an existing pattern with a selector, or delete unused subscriptions");
+                        + ", which is the maximum; use an existing pattern with a selector, or delete unused"
+                        + " subscriptions and patterns");
     }
 
     /** Starts deleting unused patterns, such as those of non-durable subscribers before a restart. */
@@ -98,6 +99,7 @@ public final class PatternLifecycle {
     private List<Destination> unused() {
         return index.all().stream()
                 .filter(pattern -> pattern.subscriptions().isEmpty())
+                .filter(pattern -> pattern.retention() == null || pattern.retention().messages() == 0)
                 .toList();
     }
 

@@ -25,7 +25,8 @@ public record Check(Name name, Status status, String detail, String remedy) {
         CONNECTIONS,
         SHARDS,
         PLACEMENT,
-        TRANSACTIONS
+        TRANSACTIONS,
+        CONFIGURATION
     }
 
     /** The ordinal is the exit code of {@code larchmq check}. */

@@ -25,6 +25,8 @@ final class Checks {
             reading.cluster().ifPresent(cluster -> all.add(replicas(cluster)));
             all.addAll(store(figures.store()));
             all.addAll(backlog(figures.backlog(), most));
+            // listed only while it warns: in a rolling upgrade, a follower of 0.3 cannot read a check that it does not know
+            if (!figures.missingSettings().isEmpty()) all.add(configuration(figures.missingSettings()));
         });
         reading.vitals()
                 .ifPresent(vitals -> all.add(Check.of(
@@ -125,6 +127,15 @@ final class Checks {
                                 : "The oldest message has waited for " + Words.age(oldest.value()) + ", in "
                                         + oldest.destination(),
                         "See whether its consumers are running, or raise checks.oldest"));
+    }
+
+    private static Check configuration(String missingSettings) {
+        return new Check(
+                Name.CONFIGURATION,
+                Check.Status.WARNING,
+                missingSettings,
+                "Restore the configuration and restart. To accept the loss instead, state the new value, such as none,"
+                        + " in a rule or with 'larchmq destination set'");
     }
 
     private static Check certificate(Reading reading) {

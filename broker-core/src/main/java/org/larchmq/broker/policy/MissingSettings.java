@@ -1,0 +1,191 @@
+package org.larchmq.broker.policy;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.Journal;
+import org.larchmq.broker.session.Views;
+import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.RetentionLimits;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.ShardState;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps settings in force that have disappeared from the configuration, where their absence would delete data. The leader
+ * records its configuration in the log, and the next leader compares its own with that. A value that the configuration
+ * states always applies. The missing rules are forgotten once no destination depends on any of them.
+ *
+ * <p>Confined to the shard's event loop.
+ */
+@NullMarked
+public final class MissingSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingSettings.class);
+
+    private final ShardState state;
+    private final Journal journal;
+    private final Runnable scheduleCommit;
+    private final DestinationPolicy policy;
+
+    /** The records of this broker's configuration, and of the bounds that are kept. */
+    private final Map<String, String> configured;
+
+    private final Map<String, String> missing;
+    private final List<String> keptBounds = new ArrayList<>();
+
+    /** The destinations for which a missing rule prevents a loss. */
+    private final Set<Destination> dependents = new LinkedHashSet<>();
+
+    /** Destinations whose retention no recorded setting explains, as in the data of release 0.3. */
+    private final Set<Destination> unexplained = new LinkedHashSet<>();
+
+    private boolean isReviewed;
+    private boolean isRecorded;
+
+    /** Puts the missing rules into the policy at once, before anything acts on it. */
+    public MissingSettings(
+            ShardState state,
+            Journal journal,
+            Runnable scheduleCommit,
+            DestinationPolicy policy,
+            BrokerSettings.Destinations destinations) {
+        this.state = state;
+        this.journal = journal;
+        this.scheduleCommit = scheduleCommit;
+        this.policy = policy;
+        this.configured = ConfigurationRecords.encode(destinations);
+        this.missing = ConfigurationRecords.read(state.settings().access());
+        missing.keySet().removeAll(configured.keySet());
+        if (!missing.isEmpty()) policy.fallBackTo(ConfigurationRecords.decode(missing));
+        state.retentions().forEach(retention -> unexplained.add(retention.destination()));
+    }
+
+    /**
+     * Returns the store's settings with the bounds that are kept. Call it once, before {@link #begin}.
+     *
+     * @param diskBytes the size of the file system
+     */
+    public BrokerSettings.Store withKeptBounds(BrokerSettings.Store store, long diskBytes) {
+        RetentionLimits limits = store.retention();
+        boolean retains = !state.retentions().isEmpty();
+        long maxBytes = bound("store.retentionMax", limits.maxBytesOn(diskBytes), limits.maxBytes() > 0, retains);
+        long maxMessages = bound(
+                "store.retentionMaxMessages",
+                limits.maxMessages(),
+                limits.maxMessages() != RetentionLimits.DEFAULT.maxMessages(),
+                retains);
+        long maxIds = bound(
+                "store.deduplicationMaxIds",
+                store.deduplicationMaxIds(),
+                store.deduplicationMaxIds() != BrokerSettings.Store.DEFAULT.deduplicationMaxIds(),
+                state.deduplicationWindows().size() > 0);
+        boolean isUnchanged = maxBytes == limits.maxBytesOn(diskBytes); // an automatic bound must follow the disk
+        return store.with(new RetentionLimits(isUnchanged ? limits.maxBytes() : maxBytes, maxMessages))
+                .withDeduplicationMaxIds(maxIds);
+    }
+
+    /**
+     * @param isStated whether the configuration has the value, as opposed to an automatic one
+     * @param isInUse whether there is data that a lower bound could delete
+     */
+    private long bound(String name, long value, boolean isStated, boolean isInUse) {
+        String key = ConfigurationRecords.key(name, "");
+        long recorded = Long.parseLong(Objects.requireNonNullElse(missing.remove(key), "0"));
+        boolean isKept = !isStated && isInUse && recorded > value;
+        long effective = isKept ? recorded : value;
+        if (isKept) keptBounds.add(name + "=" + effective);
+        if (isKept || isStated) configured.put(key, Long.toString(effective));
+        return effective;
+    }
+
+    /** Finds what depends on missing settings, and records the configuration. */
+    public void begin() {
+        review();
+        String warning = warning();
+        if (warning.isEmpty()) return;
+        LOG.warn(
+                "LMQ231 {}. Remedy: restore the configuration and restart. To accept the loss instead, state the new"
+                        + " value, such as none, in a rule or with 'larchmq destination set'",
+                warning);
+    }
+
+    public void settingChanged(String name) {
+        if (LossPrevention.SETTINGS.stream().anyMatch(setting -> setting.name().equals(name))) review();
+    }
+
+    private void review() {
+        unexplained.removeIf(policy::statesRetention);
+        dependents.clear();
+        if (!missing.isEmpty()) state.destinations().forEach(this::addIfDependent);
+        isReviewed = true;
+        update();
+    }
+
+    /** Call it for a new destination before its settings are read. */
+    public void created(Destination destination) {
+        update();
+        if (!missing.isEmpty()) addIfDependent(destination);
+    }
+
+    private void addIfDependent(Destination destination) {
+        if (!destination.kind().isTemporary() && !policy.kept(destination).isEmpty()) dependents.add(destination);
+    }
+
+    /** Forgets missing rules that are no longer needed, and writes what the log lacks. */
+    public void update() {
+        if (!isReviewed) return;
+        if (!missing.isEmpty() && dependents.stream().allMatch(Destination::isGone)) {
+            missing.clear();
+            policy.fallBackTo(null);
+            isRecorded = false;
+        }
+        if (isRecorded) return;
+        Map<String, String> wanted = new TreeMap<>(missing);
+        wanted.putAll(configured);
+        long changes = state.settings().access().changes();
+        try {
+            ConfigurationRecords.write(wanted, state.settings().access(), journal);
+            isRecorded = true;
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e; // on a full disk the next call tries again
+        }
+        if (state.settings().access().changes() != changes) scheduleCommit.run();
+    }
+
+    /** Whether a destination keeps its retention although no setting asks for it. */
+    public boolean keepsRetentionOf(Destination destination) {
+        return unexplained.contains(destination);
+    }
+
+    /** Describes what is kept; empty if nothing is. */
+    public String warning() {
+        dependents.removeIf(Destination::isGone);
+        unexplained.removeIf(Destination::isGone);
+        List<String> kept = new ArrayList<>(keptBounds);
+        if (!dependents.isEmpty()) {
+            String values = policy.kept(dependents.iterator().next()).stream()
+                    .map(each -> each.setting().name() + "=" + each.text())
+                    .collect(Collectors.joining(" and "));
+            kept.add(values + " of " + describe(dependents));
+        }
+        if (!unexplained.isEmpty()) kept.add("the retention of " + describe(unexplained));
+        return kept.isEmpty()
+                ? ""
+                : "Settings are missing from the configuration, and stay in force so that no data is deleted: "
+                        + String.join("; ", kept);
+    }
+
+    private static String describe(Set<Destination> destinations) {
+        Destination first = destinations.iterator().next();
+        String address = Views.address(first.isTopic(), first.name());
+        return destinations.size() == 1 ? address : address + " (one of " + destinations.size() + " destinations)";
+    }
+}
