@@ -23,8 +23,8 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.store.catalog.CatalogKey;
 
 /**
- * The recent deduplication ids of each destination. Like {@link Outcomes}, they are too many for a segment head: in a cluster,
- * blocks of them pin the log and are relocated, while a standalone broker relies on its checkpoints.
+ * The recent deduplication ids of each destination. Like {@link Outcomes}, they are too many for a segment head, so
+ * blocks of them pin the log and are relocated.
  * <pre>
  * window (catalog and head): destinationId 4, first 8, next 8
  * block (catalog):           destinationId 4, loggedFrom 8, number of its first id 8, fingerprints 16 each
@@ -39,7 +39,7 @@ public final class DeduplicationWindows implements StatePart {
 
     private final Directory directory;
     private final OpenTransactions transactions;
-    private final BooleanSupplier isReplicated;
+    private final BooleanSupplier keepsLog;
     private final IdHash hash = new IdHash();
     private final Map<Integer, FingerprintRing> windows = new HashMap<>();
 
@@ -64,10 +64,10 @@ public final class DeduplicationWindows implements StatePart {
         }
     }
 
-    DeduplicationWindows(Directory directory, OpenTransactions transactions, BooleanSupplier isReplicated) {
+    DeduplicationWindows(Directory directory, OpenTransactions transactions, BooleanSupplier keepsLog) {
         this.directory = directory;
         this.transactions = transactions;
-        this.isReplicated = isReplicated;
+        this.keepsLog = keepsLog;
     }
 
     public boolean contains(int destinationId, Fingerprint id) {
@@ -174,13 +174,13 @@ public final class DeduplicationWindows implements StatePart {
 
     @Override
     public long oldestNeeded(long forOthers) {
-        if (loggedFrom.isEmpty() || !isReplicated.getAsBoolean()) return forOthers;
+        if (loggedFrom.isEmpty() || !keepsLog.getAsBoolean()) return forOthers;
         return Math.min(forOthers, loggedFrom.values().iterator().next());
     }
 
-    /** The bytes to copy before the log can be deleted up to an offset; 0 on a standalone broker. */
+    /** The bytes to copy before the log can be deleted up to an offset. */
     public long keptBytesBefore(long physicalOffset) {
-        if (!isReplicated.getAsBoolean()) return 0;
+        if (!keepsLog.getAsBoolean()) return 0;
         long bytes = 0;
         for (Map.Entry<Block, Long> each : loggedFrom.entrySet()) {
             if (each.getValue() >= physicalOffset) break;

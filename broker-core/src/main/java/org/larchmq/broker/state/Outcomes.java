@@ -14,9 +14,9 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.store.catalog.CatalogKey;
 
 /**
- * What became of the last half messages and delayed ones. That is too much for the head of each segment, and a new replica
- * gets nothing but the log. So in a cluster these memories keep the log as a waiting message does, and are copied to its end
- * like one. A broker that stands alone has them in its checkpoints, and keeps no log for them. Shard thread only.
+ * What became of the last half messages and delayed ones. That is too much for the head of each segment, and a backup or
+ * a new replica gets nothing but the log. So these memories pin the log as a pending message does, and are relocated like one.
+ * Shard thread only.
  *
  * <pre>
  * catalog: the blocks of each memory, and one record with the places of all: see {@link RememberedIds}
@@ -38,7 +38,7 @@ public final class Outcomes implements StatePart {
     private final BooleanSupplier keepsLog;
     private byte[] checkpointedPlaces;
 
-    /** @param keepsLog whether the log has other replicas */
+    /** @param keepsLog whether they pin the log at present */
     Outcomes(BooleanSupplier keepsLog) {
         this.keepsLog = keepsLog;
     }
@@ -58,7 +58,7 @@ public final class Outcomes implements StatePart {
         return oldest;
     }
 
-    /** Bytes that have to be copied before the log may be deleted up to a place; 0 for a broker that stands alone. */
+    /** Bytes that have to be copied before the log may be deleted up to a place. */
     public long keptBytesBefore(long physicalOffset) {
         if (!keepsLog.getAsBoolean()) return 0;
         long bytes = 0;

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.journal.BranchEntry;
 import org.larchmq.broker.journal.CrossShardEntry;
@@ -52,9 +53,9 @@ public final class ShardState implements StateMachine {
     private final DuplicateDetection duplicates = new DuplicateDetection(Producers.LIMIT);
     private final CrossShardDecisions crossShard = new CrossShardDecisions(duplicates);
     private final LargeMessages large = new LargeMessages();
-    private final Outcomes outcomes = new Outcomes(() -> cluster() != null);
+    private final Outcomes outcomes = new Outcomes(this::keepsIdsInLog);
     private final DeduplicationWindows windows =
-            new DeduplicationWindows(directory, openTransactions, () -> cluster() != null);
+            new DeduplicationWindows(directory, openTransactions, this::keepsIdsInLog);
     private final Messages messages;
     private final HalfMessages halves;
     private final Forwards forwards;
@@ -68,6 +69,7 @@ public final class ShardState implements StateMachine {
     private final MemoryBudget budget;
     private final boolean skipSnapshots;
     private SnapshotReader snapshot;
+    private BooleanSupplier hasDiskSpace = () -> true;
 
     /** The parts with records, in their order at a segment's head: each may use what those before it have restored. */
     private final List<StatePart> parts;
@@ -103,9 +105,9 @@ public final class ShardState implements StateMachine {
                 metadata,
                 schedule,
                 halves,
+                large,
                 outcomes,
-                windows,
-                large);
+                windows);
     }
 
     // ---- changes
@@ -219,6 +221,19 @@ public final class ShardState implements StateMachine {
         long oldest = logEnd;
         for (StatePart part : parts) oldest = part.oldestNeeded(oldest);
         return Math.min(oldest, pins.oldest());
+    }
+
+    /** Sets what tells whether the disk is below its high-water mark; see {@link #keepsIdsInLog}. */
+    public void hasDiskSpaceWhile(BooleanSupplier condition) {
+        hasDiskSpace = condition;
+    }
+
+    /**
+     * Whether outcomes and deduplication ids pin the log, which is all that a backup, a rebuild or a new replica has. A full
+     * disk may have no room to relocate them, so a standalone broker then relies on its catalog, and logs them again later.
+     */
+    private boolean keepsIdsInLog() {
+        return cluster() != null || hasDiskSpace.getAsBoolean();
     }
 
     /** From where on the log has to be kept for what cannot be moved to its end: what is coming in or going out. */

@@ -32,8 +32,8 @@ public record RecoveredStore(
     }
 
     /**
-     * Copies all remembered outcomes and deduplication ids to the end of the log. A broker that stood alone has to do that before it founds a cluster,
-     * since it has kept no log for them.
+     * Copies all remembered outcomes and deduplication ids to the end of the log. A standalone broker has to do that before
+     * it bootstraps a cluster, since some may be in its catalog only.
      *
      * @throws StoreException when the log has no room
      */

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies what still waits in the oldest segment to the end of the log, so that the segment can go: a queue that nobody
  * reads, an absent subscriber, a message delayed for a month or a prepared branch does not keep all that was stored after
- * it. Messages keep their places, their ids and their delivery counts. In a cluster the remembered outcomes of messages
+ * it. Messages keep their places, their ids and their delivery counts. Remembered outcomes and deduplication ids
  * are moved too. Works in small steps after a checkpoint, beside everything else. Shard thread only.
  *
  * <p>It goes round and round, always at the oldest segment. While the settled part of the log is larger than a segment and a
@@ -115,6 +115,11 @@ public final class Relocation {
     /** To be called when segments that nothing needs have been deleted. */
     public void start() {
         if (running) return;
+        if (hasIdsToLogAgain() && !isPutOff()) {
+            running = true;
+            next(this::logIdsAgain);
+            return;
+        }
         pace.noteGrowth();
         if (isPutOff() || !pace.isStuck(from) || pace.size(log.startOffset()) <= pace.segments(1)) {
             throttle.release();
@@ -130,6 +135,20 @@ public final class Relocation {
     /** After a failure: until the log has grown, or for a while on a full disk, where it does not grow. */
     private boolean isPutOff() {
         return log.acceptsMessages() ? log.endOffset() < againAtLogEnd : clockMillis.getAsLong() < againAtMillis;
+    }
+
+    /** Only the catalog has the ids whose entries were deleted on a full disk, or by a release before 0.4. */
+    private boolean hasIdsToLogAgain() {
+        return log.acceptsMessages() && log.spacePressure() == 0 && idBytesBefore(log.startOffset()) > 0;
+    }
+
+    private void logIdsAgain() {
+        long began = log.endOffset();
+        boolean more = hasIdsToLogAgain();
+        while (more && log.endOffset() - began < BYTES_PER_STEP) more = moveIdsBefore(log.startOffset());
+        pace.moved(log.endOffset() - began);
+        if (more) next(this::logIdsAgain);
+        else running = false; // the next checkpoint starts the relocation
     }
 
     // ---- how much is unsettled
@@ -318,22 +337,21 @@ public final class Relocation {
             return true;
         }
         if (staged.isEmpty()) staged.addAll(state.openTransactions().before(end, STAGED_AT_ONCE));
-        if (staged.isEmpty()) return moveOutcomes();
+        if (staged.isEmpty()) return moveIdsBefore(end);
         copies.copy(staged.remove());
         return true;
     }
 
-    /** False when no remembered outcome keeps the segment. */
-    private boolean moveOutcomes() {
-        if (outcomes.keptBytesBefore(end) == 0) return moveDeduplicationIds();
-        journal.appendAccepted(outcomes.copyOfOneBefore(end));
-        return true;
-    }
-
-    private boolean moveDeduplicationIds() {
+    /** Copies one block of outcomes or deduplication ids; false when none pins the log before the offset. */
+    private boolean moveIdsBefore(long physicalOffset) {
         DeduplicationWindows windows = state.deduplicationWindows();
-        if (windows.oldestNeeded(end) == end) return false;
-        journal.appendAccepted(windows.copyOfOneBefore(end));
+        if (outcomes.oldestNeeded(physicalOffset) < physicalOffset) {
+            journal.appendAccepted(outcomes.copyOfOneBefore(physicalOffset));
+        } else if (windows.oldestNeeded(physicalOffset) < physicalOffset) {
+            journal.appendAccepted(windows.copyOfOneBefore(physicalOffset));
+        } else {
+            return false;
+        }
         return true;
     }
 

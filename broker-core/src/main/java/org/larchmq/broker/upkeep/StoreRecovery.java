@@ -65,6 +65,7 @@ public final class StoreRecovery {
             RecoveryReport report = read(log, replay, from);
             var store = new RecoveredStore(log, logSettings, queues, catalog, state, journal, damage);
             store.heedPressure(() -> 0);
+            state.hasDiskSpaceWhile(log::acceptsMessages);
             return new FollowerStore(store, replay, restored == null, report);
         } catch (RuntimeException e) {
             log.close();

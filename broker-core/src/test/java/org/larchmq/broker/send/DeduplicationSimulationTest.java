@@ -63,14 +63,14 @@ class DeduplicationSimulationTest {
     void eachConfirmedIdIsDeliveredOnce(long seed) {
         random = new Random(seed);
         disk = new SimulatedDisk(seed);
-        boolean isCluster = seed % 4 != 0;
+        boolean isCluster = seed % 2 != 0;
         start();
         if (isCluster)
             broker.journal().append(new ShardEntry.ClusterChanged(7, FeatureLevel.V2, List.of(), List.of(), ""));
         for (int step = 1; step <= 400; step++) {
             step();
             if (step % 50 == 1) Filling.fill(broker, client, 2 << 20, 100_000);
-            if (random.nextInt(25) == 0) losePower(isCluster && random.nextBoolean());
+            if (random.nextInt(25) == 0) losePower(random.nextBoolean());
         }
         assertThat(broker.shard.log().startOffset()).as("deleted log").isGreaterThan(4 << 20);
         client.consume(1, DestinationKind.QUEUE, "orders", "", 1_000_000, reply -> {});

@@ -18,7 +18,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.catalog.CatalogKey;
 
-/** In a cluster, the log says all that is remembered of messages, so that every replica answers the same. */
+/** The log says all that is remembered of messages, so that every replica and a restored backup answer the same. */
 class OutcomesTest {
     private static final long PRODUCER = 5;
 
@@ -45,8 +45,11 @@ class OutcomesTest {
     }
 
     @Test
-    void aBrokerThatStandsAloneKeepsNoLogForThem() {
-        cancel(10);
+    void standaloneBrokerKeepsTheirEntriesUnlessItsDiskIsFull() {
+        long first = cancel(10);
+        assertThat(oldestNeeded(shard.state)).isEqualTo(first);
+
+        shard.state.hasDiskSpaceWhile(() -> false);
         assertThat(oldestNeeded(shard.state)).isEqualTo(shard.logEnd());
         assertThat(shard.state.outcomes().keptBytesBefore(shard.logEnd())).isZero();
     }
@@ -54,6 +57,7 @@ class OutcomesTest {
     @Test
     void aClusterKeepsTheirEntriesUntilTheyAreCopied() {
         foundCluster();
+        shard.state.hasDiskSpaceWhile(() -> false);
         long first = cancel(10);
         cancel(10);
         shard.checkpoint();

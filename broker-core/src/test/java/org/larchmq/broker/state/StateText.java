@@ -63,7 +63,7 @@ public final class StateText {
         halves(state);
         branches(state);
         producers(state);
-        if (state.cluster() != null) outcomes(state.outcomes());
+        outcomes(state.outcomes());
         return text.toString();
     }
 
@@ -147,7 +147,7 @@ public final class StateText {
         }
     }
 
-    /** Only a cluster has them in its log. Of each memory, the places of all blocks and the ids of one. */
+    /** Of each memory, the places of all blocks and the ids of one. */
     private void outcomes(Outcomes outcomes) {
         for (RememberedIds ids : List.of(outcomes.cameDue, outcomes.cancelled, outcomes.decided)) {
             ByteWriter places = new ByteWriter(64);
