@@ -100,10 +100,27 @@ public final class Forwarder {
             settle(message);
             return true;
         }
+        boolean hasExpired = why.reason().equals(Failure.EXPIRED);
+        Trail known = trailOf(message, stored);
+        // a dead letter that expires is only archived: its origin and cause stay those of its failure
+        boolean isArchived = hasExpired && known != null && known.isDeadLetter();
+        Trail trail = isArchived ? known : trailOfFailure(message, stored, why);
+        int givenUpBy = isArchived ? givenUpBy(stored) : message.subscription().id();
+        forward(message, stored, new Target(queue, 0), givenUpBy, trail);
+        trace(
+                hasExpired ? TraceEvent.Type.EXPIRED : TraceEvent.Type.DEAD_LETTERED,
+                message,
+                stored,
+                queue,
+                hasExpired ? "" : ": " + trail.reason());
+        return true;
+    }
+
+    private Trail trailOfFailure(WaitingMessage message, StoredPayload stored, Failure why) {
         MessageRef content = stored.message();
         String damage = parts.damage(content.buffer(), content.at(), content.size());
         Destination origin = message.destination();
-        Trail trail = new Trail(
+        return new Trail(
                 origin.kind(),
                 origin.isPattern() ? trailOf(message, stored).originName() : origin.name(),
                 message.subscription().terms().name(),
@@ -113,15 +130,6 @@ public final class Forwarder {
                 clockMillis.getAsLong(),
                 why.consumer(),
                 stored.detour() == null ? 0 : stored.detour().trail().redriven());
-        forward(message, stored, new Target(queue, 0), message.subscription().id(), trail);
-        boolean hasExpired = why.reason().equals(Failure.EXPIRED);
-        trace(
-                hasExpired ? TraceEvent.Type.EXPIRED : TraceEvent.Type.DEAD_LETTERED,
-                message,
-                stored,
-                queue,
-                hasExpired ? "" : ": " + trail.reason());
-        return true;
     }
 
     /** Settles a message that is given up and goes to no other queue. */

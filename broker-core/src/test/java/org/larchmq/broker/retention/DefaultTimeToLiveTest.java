@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Traffic;
 import org.larchmq.message.BranchId;
+import org.larchmq.message.Trail;
 
 class DefaultTimeToLiveTest extends RetainedOrders {
     @Test
@@ -59,5 +62,27 @@ class DefaultTimeToLiveTest extends RetainedOrders {
         losePower();
         pass(3_600_000);
         assertThat(numbersIn("DLQ")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deadLetterKeepsItsTrailThroughArchivesAndIsRedrivenToItsOrigin(boolean ofSubscription) {
+        Worker failing = ofSubscription ? subscriber("failing", true, PLENTY) : worker(PLENTY);
+        Worker other = ofSubscription ? subscriber("other", true, PLENTY) : null;
+        set("redelivery.maxDeliveries", 1);
+        send(message());
+        failing.fail(1);
+        Trail trail = deliveriesFrom("DLQ").get(0).trail();
+
+        admin("destination set queue://DLQ\texpiry.queue\tarchive");
+        admin("destination set queue://archive\texpiry.queue\tcellar");
+        admin("destination set queue://DLQ\texpiry.timeToLive\t1s");
+        admin("destination set queue://archive\texpiry.timeToLive\t1s");
+        pass(60_000);
+
+        assertThat(deliveriesFrom("cellar").get(0).trail()).isEqualTo(trail);
+        admin("change redrive 100\tbegin\tcellar\t\t");
+        assertThat(failing.got()).containsExactly(1, 1);
+        if (ofSubscription) assertThat(other.got()).containsExactly(1);
     }
 }
