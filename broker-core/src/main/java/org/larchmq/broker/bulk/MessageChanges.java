@@ -85,6 +85,12 @@ public final class MessageChanges {
         // positions mean nothing in another queue that has got the name since
         Subscription source = MessageSources.resolve(state, request.source);
         String prefix = source.id() + "/";
+        if (request.change == Change.DELETE && request.source.retained()) {
+            RetainedCopies copies = new RetainedCopies(state, dispatcher, source, request.filter);
+            if (!from.contains("/")) from = copies.begin(from);
+            if (RetainedCopies.areLeft(from))
+                return new Step(copies.deleteSome(from, Math.min(most, MOST_MESSAGES)), 0, 0, 0, "");
+        }
         if (from.contains("/") && !from.startsWith(prefix)) {
             throw new ProtocolException(ErrorCode.INVALID_DESTINATION, request.source + " was deleted meanwhile");
         }

@@ -79,6 +79,11 @@ public final class Browser {
             throw new IllegalArgumentException("a page cursor looks like 4-120-7; '" + text + "' is not one");
         }
 
+        /** Whether a text names one message; see {@link #of}. */
+        public static boolean isPlace(String text) {
+            return PLACE.matcher(text).matches();
+        }
+
         /** Names one message, such as 4L120. A browser that begins there shows that message and ends. */
         public static String of(WaitingMessage message) {
             return message.priority() + (message.inMemory() ? "M" : "L") + message.queueOffset();

@@ -134,6 +134,12 @@ public final class MessageListing {
         return MessageSources.resolve(shard.state(), source).unsettled();
     }
 
+    /** Returns the addresses of the wildcard patterns that retain the messages of a source's topic too. */
+    public List<String> retainingPatterns(MessageSource source) {
+        Destination topic = MessageSources.resolve(shard.state(), source).destination();
+        return MessageSources.addressesOfRetainingPatterns(shard.state(), topic);
+    }
+
     /** Returns the next messages of a durable subscription, or none when it is gone; see {@link #page}. */
     public Page<StoredView> ofSubscription(String client, String name, String from, int limit, int bodyBytes) {
         Subscription subscription = shard.state().findSubscription(true, client, name);

@@ -25,8 +25,32 @@ public final class MessageSources {
                     ErrorCode.INVALID_DESTINATION,
                     "there is no " + (source.isTopic() ? "topic" : "queue") + " '" + source.name() + "'");
         }
+        if (source.retained() && destination.retention() == null) refuseIfOnlyPatternsRetain(state, destination);
         if (source.retained()) return retentionOf(destination).subscription();
         return source.isTopic() ? durableSubscription(destination, source) : destination.onlySubscription();
+    }
+
+    /** Returns the wildcard patterns that retain a topic's messages, in addition to the topic itself. */
+    public static List<Destination> retainingPatterns(ShardState state, Destination topic) {
+        return state.patterns().matching(topic).stream()
+                .filter(pattern -> pattern.retention() != null)
+                .toList();
+    }
+
+    /** Like {@link #retainingPatterns}, as addresses. */
+    public static List<String> addressesOfRetainingPatterns(ShardState state, Destination topic) {
+        return retainingPatterns(state, topic).stream()
+                .map(pattern -> Views.address(true, pattern.name()))
+                .toList();
+    }
+
+    private static void refuseIfOnlyPatternsRetain(ShardState state, Destination topic) {
+        List<String> patterns = addressesOfRetainingPatterns(state, topic);
+        if (patterns.isEmpty()) return;
+        throw new ProtocolException(
+                ErrorCode.ILLEGAL_STATE,
+                Views.address(true, topic.name()) + " has no retention of its own, but its messages are retained by "
+                        + String.join(" and ", patterns) + "; name the pattern instead");
     }
 
     /** A wildcard pattern takes precedence over a literal topic of the same name, if it has the source. */

@@ -21,6 +21,7 @@ import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.message.Trail;
+import org.larchmq.message.Wildcards;
 import org.larchmq.server.job.JobView;
 import org.larchmq.server.job.Jobs;
 import org.larchmq.server.json.Json;
@@ -144,11 +145,19 @@ final class JobOperations {
         String bounded = steps.next(start, 0).next();
         if (isOne) MessageOperations.find(call); // only now, since the steps are bound to the queue from here on
         long atMost = isOne ? 1 : call.read(same -> same.messages().count(source));
-        String where = " from " + source + (hasTarget ? " to " + call.get(TARGET) : "");
+        String where = " from " + source + (hasTarget ? " to " + call.get(TARGET) : "") + copies(call, change, source);
         if (call.isDryRun()) return dryRun(call, request, start, atMost, where);
         if (bounded.isEmpty()) return Outcome.of("There are no messages in " + source);
         int rate = call.get(change == Change.DELETE ? DELETE_RATE : RATE);
         return call.start(new Jobs.Plan(Json.word(change) + where, atMost, rate, bounded, steps));
+    }
+
+    /** Says what a deletion of retained messages does to the copies that topics and patterns have of each other's. */
+    private static String copies(Call call, Change change, MessageSource source) {
+        if (change != Change.DELETE || !source.retained() || !source.isTopic()) return "";
+        List<String> patterns = call.read(shard -> shard.messages().retainingPatterns(source));
+        if (!patterns.isEmpty()) return " (with the copies in " + String.join(" and ", patterns) + ")";
+        return Wildcards.isPattern(source.name()) ? " (its topics and other patterns keep their copies)" : "";
     }
 
     /** A consumer can empty a queue anyway, but not another client's subscription or the retained history. */
