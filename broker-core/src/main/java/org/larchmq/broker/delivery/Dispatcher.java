@@ -100,7 +100,7 @@ public final class Dispatcher implements DeliveryTurn {
         this.redeliveryRules = redeliveryRules;
         this.tracer = new Tracer(state, log);
         this.forwarder = new Forwarder(state, journal, log, tracer, clock::currentTimeMillis);
-        this.expired = new ExpiredMessages(redeliveryRules, forwarder);
+        this.expired = new ExpiredMessages(redeliveryRules, forwarder, new RetainedRange(journal, log, clock));
         this.pauses = new Pauses(redeliveryRules);
         this.branchKeys = new BranchKeys(state, this);
         branchKeys.recovered();

@@ -15,10 +15,17 @@ import org.larchmq.store.io.StoreException;
 public final class ExpiredMessages {
     private final RedeliveryRules redeliveryRules;
     private final Forwarder forwarder;
+    private final RetainedRange range;
 
-    ExpiredMessages(RedeliveryRules redeliveryRules, Forwarder forwarder) {
+    ExpiredMessages(RedeliveryRules redeliveryRules, Forwarder forwarder, RetainedRange range) {
         this.redeliveryRules = redeliveryRules;
         this.forwarder = forwarder;
+        this.range = range;
+    }
+
+    /** Whoever releases an expired message from a retention tells this first. */
+    public RetainedRange retainedRange() {
+        return range;
     }
 
     /** Whether expired messages of a destination go to a queue, and are not to be settled. */
@@ -62,6 +69,7 @@ public final class ExpiredMessages {
         if (retention == null || message.inMemory() || !retention.retains(message.priority(), message.queueOffset())) {
             return;
         }
+        range.exclude(retention.destination().lane(message.priority()), message.queueOffset());
         forwarder.drop(new WaitingMessage(retention.subscription(), message.priority(), message.queueOffset(), false));
     }
 }

@@ -71,7 +71,7 @@ public sealed interface RetentionEntry extends Entry {
      * A destination releases its oldest retained messages.
      *
      * @param sinceMillis later than the time of every released message
-     * @param truncated whether a broker-wide bound released messages that the destination's settings would have kept
+     * @param truncated whether expiry or a broker-wide bound released messages that the destination's settings would have kept
      * @param queueOffsets by priority
      */
     record RetentionTrimmed(int destinationId, long sinceMillis, boolean truncated, List<Long> queueOffsets)

@@ -79,8 +79,12 @@ final class RetentionTrim {
     /** Limits the range to the present: a released message may have a delivery time that has not come. */
     RetentionTrimmed entry(boolean truncated, long nowMillis) {
         List<Long> offsets = heads.stream().map(head -> head.queueOffset).toList();
+        boolean staysTruncated = retention.isTruncated() && sinceMillis < retention.sinceMillis();
         return new RetentionTrimmed(
-                retention.destination().id(), Math.min(sinceMillis, nowMillis + 1), truncated, offsets);
+                retention.destination().id(),
+                Math.min(sinceMillis, nowMillis + 1),
+                truncated || staysTruncated,
+                offsets);
     }
 
     /** The first remaining message of a priority. */

@@ -1,5 +1,6 @@
 package org.larchmq.broker.retention;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -246,8 +247,12 @@ public final class SeekHandler {
             for (int priority = 0; priority < Destination.PRIORITIES; priority++) {
                 messages += retention.replayable(subscription, priority, queueOffsets.get(priority));
             }
-            Result outcome = new Result(
-                    messages, connections, messages == 0 ? List.of() : limitWarnings(messages, queueOffsets));
+            List<String> warnings = new ArrayList<>(messages == 0 ? List.of() : limitWarnings(messages, queueOffsets));
+            if (search.hasGaps(new RetainedReader(shard.log()))) {
+                warnings.add("the replay is complete only from " + Instant.ofEpochMilli(retention.sinceMillis())
+                        + " on, because some earlier messages have expired or were trimmed");
+            }
+            Result outcome = new Result(messages, connections, List.copyOf(warnings));
             if (!request.dryRun()) {
                 shard.journal().append(new SubscriptionRewound(subscription.id(), queueOffsets));
                 dispatcher.restart(subscription);

@@ -49,14 +49,33 @@ final class SeekSearch {
             }
             if (fromMillis == Long.MIN_VALUE)
                 fromMillis = reader.timeMillis(retention, messagePriority, queueOffsets[messagePriority]);
-        } else if (position instanceof SeekRequest.AtTime
-                && (fromMillis < retention.sinceMillis() || fromMillis > nowMillis)) {
+        } else if (position instanceof SeekRequest.AtTime && (isTooEarly(reader) || fromMillis > nowMillis)) {
             throw outOfRange(Instant.ofEpochMilli(fromMillis).toString(), nowMillis);
         }
         for (; priority < Destination.PRIORITIES; priority++) {
             if (priority != messagePriority && !findTime(reader)) return false;
         }
         return true;
+    }
+
+    /** Where messages expire out of order, older ones outlive the start of the range, and a seek may still reach them. */
+    private boolean isTooEarly(RetainedReader reader) {
+        return fromMillis < retention.sinceMillis() && !(retention.isTruncated() && oldestMillis(reader) <= fromMillis);
+    }
+
+    /** The earliest time among the first messages of the priorities; {@link Long#MAX_VALUE} if nothing is retained. */
+    private long oldestMillis(RetainedReader reader) {
+        long oldest = Long.MAX_VALUE;
+        for (int each = 0; each < Destination.PRIORITIES; each++) {
+            long first = retention.next(each, 0);
+            if (first < retention.endOffset(each)) oldest = Math.min(oldest, reader.timeMillis(retention, each, first));
+        }
+        return oldest;
+    }
+
+    /** Whether the replay starts before the retained range, so that it lacks messages from after its first one. */
+    boolean hasGaps(RetainedReader reader) {
+        return retention.isTruncated() && Math.max(fromMillis, oldestMillis(reader)) < retention.sinceMillis();
     }
 
     /** Sets where the message of an {@link SeekRequest.AtMessage} is. Call before {@link #advance}. */

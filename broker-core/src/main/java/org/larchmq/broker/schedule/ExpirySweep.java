@@ -21,6 +21,7 @@ import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ExpiryIndex;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.state.Traffic;
@@ -74,6 +75,9 @@ public final class ExpirySweep {
     private int bytesLeft;
     private long workBefore;
     private long settled;
+
+    /** The latest time of the retained messages in {@link #expired}. */
+    private long latestRetainedMillis;
 
     public ExpirySweep(Foundation shard, Dispatcher dispatcher) {
         this.dispatcher = dispatcher;
@@ -179,6 +183,7 @@ public final class ExpirySweep {
         running = false;
         lanes.clear();
         expired.clear();
+        latestRetainedMillis = 0;
         inMemory = true;
         chunk = -1;
         nextChunk = 0;
@@ -246,7 +251,10 @@ public final class ExpirySweep {
             earliest = Math.min(earliest, expiration);
             return;
         }
-        if (lane.isRetained(next)) settle(lane.destination().retention().subscription(), lane.priority());
+        if (lane.isRetained(next)) {
+            latestRetainedMillis = Math.max(latestRetainedMillis, StoredPayload.timeMillis(stored, stored.position()));
+            settle(lane.destination().retention().subscription(), lane.priority());
+        }
         expireForAll(lane, row.sizeBytes());
     }
 
@@ -297,12 +305,15 @@ public final class ExpirySweep {
     private void write(Lane lane) {
         if (expired.isEmpty()) return;
         try {
+            Retention retention = lane.destination().retention();
+            if (retention != null) dispatcher.expired().retainedRange().excludeUpTo(retention, latestRetainedMillis);
             expired.forEach((subscription, ranges) -> {
                 Settled.appendTo(journal, subscription.id(), lane.priority(), ranges);
                 count(subscription, ranges.offsets());
             });
         } finally {
             expired.clear();
+            latestRetainedMillis = 0;
         }
         cycle.schedule();
     }

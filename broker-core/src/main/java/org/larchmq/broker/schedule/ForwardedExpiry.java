@@ -169,6 +169,7 @@ public final class ForwardedExpiry {
         /** Returns false if a consumer holds the message, or the expiry queue has no space for it. */
         private boolean expire(Settling settling) {
             if (lane.isRetained(offset)) {
+                dispatcher.expired().retainedRange().exclude(lane, offset);
                 settling.settle(new WaitingMessage(queue.retention().subscription(), lane.priority(), offset, false));
             }
             if (!lane.isPending(offset)) return true;

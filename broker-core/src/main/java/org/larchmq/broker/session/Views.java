@@ -132,8 +132,8 @@ public interface Views {
     /**
      * What a destination retains.
      *
-     * @param since the earliest instant that a seek accepts
-     * @param truncated whether a broker-wide bound or a filling disk has cut it shorter than its settings
+     * @param since the instant from which a replay is complete
+     * @param truncated whether expiry, a broker-wide bound or a filling disk has cut it shorter than its settings
      */
     record RetentionView(String destination, long messages, long sizeBytes, Instant since, boolean truncated) {}
 

@@ -34,12 +34,12 @@ public final class Retention {
         return subscription.destination();
     }
 
-    /** The start of the retained range: no message with this or a later time was trimmed. */
+    /** The start of the retained range: no message with this or a later time was trimmed or has expired from it. */
     public long sinceMillis() {
         return sinceMillis;
     }
 
-    /** Whether the last trim was forced by a broker-wide bound, and not by the destination's settings. */
+    /** Whether expiry or a broker-wide bound has made the range shorter than the destination's settings ask for. */
     public boolean isTruncated() {
         return truncated;
     }

@@ -101,7 +101,7 @@ function retained(queue, retention, shards, values) {
   return [
     note(`${count(retention.messages, 'message')} (${size(retention.sizeBytes)}) retained since ${time(retention.since)}.`,
       isTopic(queue) && ' To replay them, open a subscription.'),
-    retention.truncated && h('p', {class: 'banner warning'}, 'Retention is shorter than configured, because of a broker-wide limit or low disk space.'),
+    retention.truncated && h('p', {class: 'banner warning'}, 'Retention is shorter than configured, because of expired messages, a broker-wide limit or low disk space.'),
     may('message browse') && messages({queue, retained: true}, values, {shards, empty: 'No messages are retained yet.'}),
   ];
 }
