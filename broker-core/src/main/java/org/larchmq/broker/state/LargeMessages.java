@@ -64,6 +64,13 @@ public final class LargeMessages implements StatePart {
         return -1;
     }
 
+    /** From where on the log is kept while it is needed from an offset on: that offset, or the first part of a body. */
+    public long keptFrom(long physicalOffset) {
+        long oldest = physicalOffset;
+        for (Body body : bodies.tailMap(physicalOffset).values()) oldest = Math.min(oldest, body.firstPart);
+        return oldest;
+    }
+
     /** Forgets the bodies of messages that nobody needs, too. */
     @Override
     public long oldestNeeded(long oldestMessage) {
@@ -73,9 +80,7 @@ public final class LargeMessages implements StatePart {
             gone.clear();
             changed = true;
         }
-        long oldest = oldestMessage;
-        for (Body body : bodies.values()) oldest = Math.min(oldest, body.firstPart);
-        return oldest;
+        return keptFrom(oldestMessage);
     }
 
     // ---- records

@@ -8,18 +8,24 @@ import java.util.TreeMap;
  */
 public final class LogPins {
     private final TreeMap<Long, Integer> places = new TreeMap<>();
+    private long releases;
 
     public void pin(long physicalOffset) {
         places.merge(physicalOffset, 1, Integer::sum);
     }
 
     public void unpin(long physicalOffset) {
+        releases++;
         places.computeIfPresent(physicalOffset, (place, count) -> count == 1 ? null : count - 1);
     }
 
     /** {@link Long#MAX_VALUE} when nothing is pinned. */
     long oldest() {
         return places.isEmpty() ? Long.MAX_VALUE : places.firstKey();
+    }
+
+    long releases() {
+        return releases;
     }
 
     public boolean isEmpty() {

@@ -69,6 +69,7 @@ public final class ShardState implements StateMachine {
     private final MemoryBudget budget;
     private final boolean skipSnapshots;
     private SnapshotReader snapshot;
+    private long softReleases;
     private BooleanSupplier hasDiskSpace = () -> true;
 
     /** The parts with records, in their order at a segment's head: each may use what those before it have restored. */
@@ -241,6 +242,11 @@ public final class ShardState implements StateMachine {
         return pins.oldest();
     }
 
+    /** A number that grows when a part of the log may have become unneeded without an entry that says so. */
+    public long softReleases() {
+        return softReleases + pins.releases();
+    }
+
     /** For what is under way in the log: parts of messages that come in or go out. */
     public LogPins logPins() {
         return pins;
@@ -321,6 +327,7 @@ public final class ShardState implements StateMachine {
 
     /** Ends a temporary destination. */
     public void deleteTemporary(Destination destination) {
+        softReleases++;
         topology.remove(destination);
     }
 
@@ -335,6 +342,7 @@ public final class ShardState implements StateMachine {
 
     /** Ends a subscription that is not durable. */
     public void unsubscribe(Subscription subscription) {
+        softReleases++;
         topology.remove(subscription);
     }
 
@@ -446,6 +454,7 @@ public final class ShardState implements StateMachine {
 
     /** A subscription that is not durable is done with a message of the log. */
     public void settleSoft(Subscription subscription, int priority, long queueOffset) {
+        softReleases++;
         cursors.settleSoft(subscription, priority, queueOffset);
     }
 

@@ -73,6 +73,7 @@ public final class Checkpointer implements Checkpoints {
 
     private long deletedBefore;
     private long lastImmovable;
+    private long releasesSeen;
     private long lastNanos;
     private long lastLookNanos;
 
@@ -120,7 +121,8 @@ public final class Checkpointer implements Checkpoints {
         long end = stateOffset.getAsLong();
         boolean hasNews = end != lastOffset || failures > 0;
         boolean keepsUnneeded = deletedBefore < durableNeeded; // for other replicas, or for the next step
-        boolean mayFree = keepsUnneeded || keepsTooMuch.getAsBoolean();
+        boolean hasReleased = store.state().softReleases() != releasesSeen;
+        boolean mayFree = soon || hasReleased || keepsUnneeded || keepsTooMuch.getAsBoolean();
         if (!hasNews && !mayFree && store.log().acceptsMessages()) return;
         long sinceMillis = (clock.nanoTime() - lastNanos) / 1_000_000;
         long intervalMillis = intervalMillis();
@@ -131,11 +133,12 @@ public final class Checkpointer implements Checkpoints {
         }
         if (isDue) { // it is looked again after another interval
             soon = false;
+            releasesSeen = store.state().softReleases();
             lastNanos = clock.nanoTime();
             // other replicas may have let go of the log since the last checkpoint, or the disk has refused a deletion
             if (unneededBefore() > deletedBefore || unneededBefore() >= firstSegmentEnd()) deleteUnneeded();
             boolean isUnpinned = store.state().oldestImmovable() > lastImmovable;
-            if (isUnpinned || keepsTooMuch.getAsBoolean() || isRestOld()) lookAtTheRest();
+            if (isUnpinned || hasReleased || keepsTooMuch.getAsBoolean() || isRestOld()) lookAtTheRest();
         }
         alarm.ringWithin(isDue ? intervalMillis : intervalMillis - sinceMillis);
     }
@@ -217,6 +220,7 @@ public final class Checkpointer implements Checkpoints {
         deletes.removeAll(changed.puts().keySet());
         deletes.addAll(changed.deletes());
         lastOffset = end;
+        releasesSeen = store.state().softReleases();
         lastNanos = clock.nanoTime();
         CatalogUpdate update = new CatalogUpdate(end, Map.copyOf(puts), Set.copyOf(deletes));
         return new Pending(update, Math.min(end, store.state().oldestNeeded(end)));

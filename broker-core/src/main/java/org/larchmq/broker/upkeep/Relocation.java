@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * seventh of the unsettled part, a byte is moved for each that others write, unless a replica is catching up. When it is larger
  * than a segment and three quarters of the unsettled part, it does not wait for others: a round then moves at most four bytes for
  * three that it frees.
- * So the log has at most twice the unsettled bytes and a few segments.
- * {@link RelocationThrottle} slows producers that outrun it.
+ * This keeps the log within the bound that docs/concepts/storage.md states. {@link RelocationThrottle} slows producers that
+ * outrun it.
  */
 public final class Relocation {
     private static final Logger LOG = LoggerFactory.getLogger(Relocation.class);
@@ -83,6 +83,7 @@ public final class Relocation {
     private long movedFromSegment;
     private long copiedBefore;
     private long nextPlace;
+    private long releasesSeen;
     /** Whether the lane at hand was moved, and rows of it that nobody waits for are given up. */
     private boolean forgetting;
 
@@ -121,6 +122,8 @@ public final class Relocation {
             return;
         }
         pace.noteGrowth();
+        if (releasesSeen != state.softReleases()) pace.countIsBehind();
+        releasesSeen = state.softReleases();
         if (isPutOff() || !pace.isStuck(from) || pace.size(log.startOffset()) <= pace.segments(1)) {
             throttle.release();
             return;
@@ -187,6 +190,10 @@ public final class Relocation {
         pace.noteGrowth();
         end = log.segmentEnd(from);
         boolean isWorthIt = pace.isWorthIt(from, movedInRun) && pace.size(end) >= pace.segments(1);
+        if (!isWorthIt && isKeptByLargeBodies()) {
+            end = Math.min(end, state.large().lastWithBodyBefore(from) + 1);
+            isWorthIt = true;
+        }
         if (!isWorthIt || state.oldestImmovable() < end) {
             boolean resumesAfterCheckpoint = movedInRun >= pace.segments(1);
             if (resumesAfterCheckpoint) updateThrottle(0);
@@ -207,6 +214,16 @@ public final class Relocation {
         forgetting = false;
         destinations = List.copyOf(state.destinations()).iterator();
         next(this::move);
+    }
+
+    /**
+     * Whether the emptied segments free nothing yet, and keep the log above its bound. A body stays until everything before its
+     * message's entry has moved, even if that message is settled, and a dead letter's entry can be far behind its body.
+     */
+    private boolean isKeptByLargeBodies() {
+        if (!log.acceptsMessages() || movedInRun >= pace.segments(1)) return false;
+        long keptFrom = state.large().keptFrom(from);
+        return from - keptFrom >= pace.segments(1) && pace.isUrgent(keptFrom);
     }
 
     /** A body keeps the segment until all up to its entry has moved, and a log that is full never grows past that entry. */

@@ -120,6 +120,11 @@ final class RelocationPace {
         return log.endOffset() != countBeganAtEnd;
     }
 
+    /** Notes that messages were released without an entry. */
+    void countIsBehind() {
+        countBeganAtEnd = Long.MIN_VALUE;
+    }
+
     /** Time until a count that is behind is repeated; 0 when that is due. */
     long millisUntilNextCount() {
         long rest = Math.max(COUNT_AGAIN_MILLIS, REST_PER_COUNT * (countedAtMillis - countBeganAtMillis));
@@ -204,7 +209,8 @@ final class RelocationPace {
         return (long) ((1 - LATE_SHARE) * unsettledBytes) + segments(1) / 2;
     }
 
-    private boolean isUrgent(long from) {
+    /** Whether so much is settled from an offset on that relocation must not wait for other writes. */
+    boolean isUrgent(long from) {
         return size(from) - unsettledBytes > URGENT_SHARE * unsettledBytes + segments(MOST_SEGMENTS);
     }
 
