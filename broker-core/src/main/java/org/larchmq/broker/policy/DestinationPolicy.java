@@ -55,7 +55,7 @@ public final class DestinationPolicy {
     /** @param origin where the value comes from, in the words of an operator */
     public record Effective(DestinationSetting<?> setting, String text, String origin) {}
 
-    /** The configuration together with what has disappeared from it. */
+    /** See {@link #fallBackTo}. */
     private record Former(Map<DestinationSetting<?>, String> ofAll, RuleIndex rules, Set<String> expiryQueues) {}
 
     public DestinationPolicy(BrokerSettings.Destinations configured, RunTimeSettings runTime) {
@@ -239,25 +239,18 @@ public final class DestinationPolicy {
     }
 
     /**
-     * Sets the values that have disappeared from the configuration. They apply where their absence would delete data.
+     * Sets an earlier configuration, whose values apply where the present one would delete data.
      *
-     * @param missing null for none
+     * @param earlier null for none
      */
-    void fallBackTo(BrokerSettings.Destinations missing) {
+    void fallBackTo(BrokerSettings.Destinations earlier) {
         remembered = new IdentityHashMap<>();
         former = null;
-        if (missing == null) return;
-        Map<DestinationSetting<?>, String> ofAll = new HashMap<>(missing.ofAll());
-        ofAll.putAll(configured.ofAll());
-        RuleIndex rules = new RuleIndex(configured.rules());
-        missing.rules().values().forEach((pattern, values) -> {
-            Map<DestinationSetting<?>, String> both = new HashMap<>(values);
-            both.putAll(configured.rules().values().getOrDefault(pattern, Map.of()));
-            rules.put(pattern, both);
-        });
+        if (earlier == null) return;
+        RuleIndex rules = new RuleIndex(earlier.rules());
         Set<String> expiryQueues = new HashSet<>(rules.deadLetterQueues());
-        expiryQueues.addAll(RuleIndex.deadLetterQueuesIn(ofAll));
-        former = new Former(ofAll, rules, expiryQueues);
+        expiryQueues.addAll(RuleIndex.deadLetterQueuesIn(earlier.ofAll()));
+        former = new Former(earlier.ofAll(), rules, expiryQueues);
     }
 
     /** The values that a destination has only because of {@link #fallBackTo}. */
@@ -272,7 +265,7 @@ public final class DestinationPolicy {
         return LossPrevention.SETTINGS.stream()
                 .filter(new LossPrevention(before, now).settingsToKeep(isTopic)::contains)
                 .map(before::get)
-                .map(each -> new Effective(each.setting, each.text, each.origin + " (no longer configured)"))
+                .map(each -> new Effective(each.setting, each.text, each.origin + " (former configuration)"))
                 .toList();
     }
 

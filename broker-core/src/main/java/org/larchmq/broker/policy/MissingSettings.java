@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.BrokerSettings;
+import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
@@ -21,8 +23,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps settings in force that have disappeared from the configuration, where their absence would delete data. The leader
- * records its configuration in the log, and the next leader compares its own with that. A value that the configuration
- * states always applies. The missing rules are forgotten once no destination depends on any of them.
+ * records its configuration in the log, and the next leader compares its own with that. The missing rules are forgotten
+ * once no destination depends on any of them.
+ *
+ * <p>A value that the configuration states applies, unless this broker's configuration differs from its cluster's. Until the
+ * voters agree on it, it deletes nothing that the recorded one would keep, and is not recorded.
  *
  * <p>Confined to the shard's event loop.
  */
@@ -34,11 +39,14 @@ public final class MissingSettings {
     private final Journal journal;
     private final Runnable scheduleCommit;
     private final DestinationPolicy policy;
+    private final Predicate<String> matchesCluster;
 
     /** The records of this broker's configuration, and of the bounds that are kept. */
     private final Map<String, String> configured;
 
+    /** The records that this broker's configuration lacks; all records while it differs from its cluster's. */
     private final Map<String, String> missing;
+
     private final List<String> keptBounds = new ArrayList<>();
 
     /** The destinations for which a missing rule prevents a loss. */
@@ -47,25 +55,52 @@ public final class MissingSettings {
     /** Destinations whose retention no recorded setting explains, as in the data of release 0.3. */
     private final Set<Destination> unexplained = new LinkedHashSet<>();
 
+    private boolean differsFromCluster;
     private boolean isReviewed;
     private boolean isRecorded;
 
-    /** Puts the missing rules into the policy at once, before anything acts on it. */
+    /**
+     * Puts the missing rules into the policy at once, before anything acts on it.
+     *
+     * @param matchesCluster whether the settings that a cluster has in its log equal {@code destinations}
+     */
     public MissingSettings(
             ShardState state,
             Journal journal,
             Runnable scheduleCommit,
             DestinationPolicy policy,
-            BrokerSettings.Destinations destinations) {
+            BrokerSettings.Destinations destinations,
+            Predicate<String> matchesCluster) {
         this.state = state;
         this.journal = journal;
         this.scheduleCommit = scheduleCommit;
         this.policy = policy;
+        this.matchesCluster = matchesCluster;
         this.configured = ConfigurationRecords.encode(destinations);
         this.missing = ConfigurationRecords.read(state.settings().access());
-        missing.keySet().removeAll(configured.keySet());
-        if (!missing.isEmpty()) policy.fallBackTo(ConfigurationRecords.decode(missing));
+        differsFromCluster = !agreesWithCluster();
+        configurePolicy();
         state.retentions().forEach(retention -> unexplained.add(retention.destination()));
+    }
+
+    private boolean agreesWithCluster() {
+        return state.cluster() == null || matchesCluster.test(state.cluster().settings());
+    }
+
+    private void configurePolicy() {
+        if (!differsFromCluster) missing.keySet().removeAll(configured.keySet());
+        Map<String, String> former = differsFromCluster ? missing : wantedRecords();
+        policy.fallBackTo(hasFormerValues() ? ConfigurationRecords.decode(former) : null);
+    }
+
+    private boolean hasFormerValues() {
+        return differsFromCluster || !missing.isEmpty();
+    }
+
+    private Map<String, String> wantedRecords() {
+        Map<String, String> wanted = new TreeMap<>(missing);
+        wanted.putAll(configured);
+        return wanted;
     }
 
     /**
@@ -124,7 +159,7 @@ public final class MissingSettings {
     private void review() {
         unexplained.removeIf(policy::statesRetention);
         dependents.clear();
-        if (!missing.isEmpty()) state.destinations().forEach(this::addIfDependent);
+        if (hasFormerValues()) state.destinations().forEach(this::addIfDependent);
         isReviewed = true;
         update();
     }
@@ -132,27 +167,38 @@ public final class MissingSettings {
     /** Call it for a new destination before its settings are read. */
     public void created(Destination destination) {
         update();
-        if (!missing.isEmpty()) addIfDependent(destination);
+        if (hasFormerValues()) addIfDependent(destination);
     }
 
     private void addIfDependent(Destination destination) {
         if (!destination.kind().isTemporary() && !policy.kept(destination).isEmpty()) dependents.add(destination);
     }
 
+    /** Notices that the cluster has adopted this broker's configuration, and repeats a write that found the disk full. */
+    public void checkpointed(SettingChanges changes) {
+        if (differsFromCluster && agreesWithCluster()) {
+            differsFromCluster = false;
+            configurePolicy();
+            state.settings().invalidate();
+            changes.applied(LossPrevention.SETTINGS.stream()
+                    .map(DestinationSetting::name)
+                    .collect(Collectors.toSet()));
+        }
+        update();
+    }
+
     /** Forgets missing rules that are no longer needed, and writes what the log lacks. */
-    public void update() {
-        if (!isReviewed) return;
+    private void update() {
+        if (!isReviewed || differsFromCluster) return;
         if (!missing.isEmpty() && dependents.stream().allMatch(Destination::isGone)) {
             missing.clear();
             policy.fallBackTo(null);
             isRecorded = false;
         }
         if (isRecorded) return;
-        Map<String, String> wanted = new TreeMap<>(missing);
-        wanted.putAll(configured);
         long changes = state.settings().access().changes();
         try {
-            ConfigurationRecords.write(wanted, state.settings().access(), journal);
+            ConfigurationRecords.write(wantedRecords(), state.settings().access(), journal);
             isRecorded = true;
         } catch (StoreException e) {
             if (!e.error().isPassing()) throw e; // on a full disk the next call tries again
@@ -177,10 +223,11 @@ public final class MissingSettings {
             kept.add(values + " of " + describe(dependents));
         }
         if (!unexplained.isEmpty()) kept.add("the retention of " + describe(unexplained));
-        return kept.isEmpty()
-                ? ""
-                : "Settings are missing from the configuration, and stay in force so that no data is deleted: "
-                        + String.join("; ", kept);
+        if (kept.isEmpty()) return "";
+        String cause = differsFromCluster
+                ? "The leader's configuration differs from its cluster's. Former settings stay in force"
+                : "Settings are missing from the configuration, and stay in force";
+        return cause + " so that no data is deleted: " + String.join("; ", kept);
     }
 
     private static String describe(Set<Destination> destinations) {

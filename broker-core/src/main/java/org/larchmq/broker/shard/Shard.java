@@ -164,7 +164,12 @@ public final class Shard {
         this.queries = new ShardQueries(sharding, cycle);
         checkpointer.onFlushWanted(cycle::schedule);
         this.missingSettings = new MissingSettings(
-                state, store.journal(), cycle::schedule, destinationPolicy, settings.destinations());
+                state,
+                store.journal(),
+                cycle::schedule,
+                destinationPolicy,
+                settings.destinations(),
+                around.matchesCluster());
         this.bounds = missingSettings.withKeptBounds(settings.store(), around.disk().totalBytes());
         this.retentionQuota = new RetentionQuota(bounds.retention(), around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, missingSettings, retentionQuota);
@@ -173,11 +178,6 @@ public final class Shard {
             retention.applyTo(destination);
         });
         Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
-        checkpointer.onSegmentsDeleted(() -> {
-            if (!cycle.isEnding()) missingSettings.update();
-            retention.checkpointed();
-            relocation.start();
-        });
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
         this.delayed = new DelayedDelivery(core);
         this.expiry = new ExpirySweep(core, dispatcher);
@@ -196,6 +196,11 @@ public final class Shard {
         this.backlogs = new Backlogs(core, destinationPolicy, dispatcher);
         this.patterns = new PatternLifecycle(core, destinations);
         Rooms rooms = rooms(topology(destinations), admission, sessions);
+        checkpointer.onSegmentsDeleted(() -> {
+            if (!cycle.isEnding()) missingSettings.checkpointed(rooms.settings());
+            retention.checkpointed();
+            relocation.start();
+        });
         rooms.settings().onChangeOf(name -> {
             missingSettings.settingChanged(name);
             retention.settingChanged(name);

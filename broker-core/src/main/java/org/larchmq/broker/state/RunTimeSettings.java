@@ -51,6 +51,12 @@ public final class RunTimeSettings implements StatePart {
         return changes;
     }
 
+    /** Soft: makes those who cache settings by {@link #changes} read them again, because a value from elsewhere has changed. */
+    public void invalidate() {
+        changes++;
+        lastChanged = null;
+    }
+
     /** The changed pattern, if exactly one change was made since {@link #changes} returned this number; otherwise null. */
     public String onlyChangeSince(long changesSeen) {
         return changes == changesSeen + 1 ? lastChanged : null;

@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
+import org.larchmq.broker.journal.ShardEntry.ClusterChanged;
 import org.larchmq.broker.journal.TopologyEntry.DefaultRetentionEnabled;
 import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -85,7 +87,7 @@ class MissingSettingsTest extends RetainedOrders {
         crashAndLoseCatalog();
 
         assertThat(broker.shard.administrator().settings(false, "orders"))
-                .contains(new SettingView("retention.time", "7d", "rule queue://orders (no longer configured)"));
+                .contains(new SettingView("retention.time", "7d", "rule queue://orders (former configuration)"));
         pass(6 * 24 * HOUR);
         assertThat(retained()).hasSize(3);
         pass(2 * 24 * HOUR);
@@ -120,6 +122,30 @@ class MissingSettingsTest extends RetainedOrders {
 
         assertThat(retained()).isEmpty();
         assertThat(warning()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"queue://> retention.time 1h", "queue://orders retention.time none"})
+    void leaderWithAnotherFileDeletesNothingUntilItsClusterAgrees(String rule) {
+        retainThree("queue://> retention.time 7d");
+        clusterHas(SimulatedBroker.OTHER_CONFIGURATION);
+
+        for (int election = 0; election < 2; election++) {
+            restartWithRules(rule);
+            pass(2 * HOUR);
+            assertThat(retained()).hasSize(3);
+            assertThat(warning()).contains("differs from its cluster", "retention.time=7d");
+        }
+
+        clusterHas("");
+        pass(10_000);
+        assertThat(retention() == null ? List.of() : retained()).isEmpty();
+        assertThat(warning()).isEmpty();
+    }
+
+    private void clusterHas(String settings) {
+        broker.journal().append(new ClusterChanged(7, FeatureLevel.V2, List.of(), List.of(), settings));
+        producer.queue("wakes the loop " + settings.length());
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.commit.Flusher;
 import org.larchmq.broker.commit.SimulatedLoop;
@@ -41,6 +42,11 @@ public final class SimulatedBroker implements LoadedBroker {
             .with(new BrokerSettings.Store(BrokerSettings.Flush.SYNC, 100, 1 << 20, 1 << 20, 1, 300, 1 << 20, 1 << 20))
             .with(DestinationSettings.MAX_DELIVERIES, "" + MAX_DELIVERIES)
             .with(DestinationSettings.REDELIVERY_DELAYS, "0");
+
+    /** As the settings of a CLUSTER_CHANGED entry: the cluster has another configuration than this broker. */
+    public static final String OTHER_CONFIGURATION = "destinations.rules=other";
+
+    private static final Predicate<String> AGREES_WITH_CLUSTER = settings -> !settings.equals(OTHER_CONFIGURATION);
 
     public final SimulatedLoop loop;
     public final ShardRuntime runtime;
@@ -96,7 +102,8 @@ public final class SimulatedBroker implements LoadedBroker {
         Host host = cause -> failure = cause;
         runtime = new ShardRuntime(
                 settings,
-                new Surroundings(disk, clock, loop, flusher, preparing, loop::execute, network.apply(loop)),
+                new Surroundings(
+                        disk, clock, loop, flusher, preparing, loop::execute, network.apply(loop), AGREES_WITH_CLUSTER),
                 host,
                 logs);
         shard = runtime.shard();

@@ -299,7 +299,8 @@ final class Life implements QuorumDriver {
                 Flusher.beside(place.flush(), loop),
                 place.space(),
                 place.files(),
-                listener.network());
+                listener.network(),
+                inLog -> SharedSettings.haveDestinationsOf(inLog, settings));
         var leading = new ShardRuntime.Leading(log.leading(), checkpointer, new ByQuorum());
         log.leading().heedPressure(quorum::pressureOfOthers);
         shard = new ShardRuntime(settings, around, loop.shielding(host), leading);

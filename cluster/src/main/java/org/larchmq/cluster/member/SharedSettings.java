@@ -60,8 +60,19 @@ record SharedSettings(Map<String, String> values) {
         values.put("transactional.maxChecks", "" + halves.maxChecks());
         values.put("transactional.undecided", halves.undecided().text());
         values.put("transactional.max", "" + halves.max());
-        BrokerSettings.Destinations destinations = broker.destinations();
-        values.put("destinations.createOnFirstUse", "" + destinations.createOnFirstUse());
+        values.put("destinations.createOnFirstUse", "" + broker.destinations().createOnFirstUse());
+        return withDestinations(values, broker.destinations());
+    }
+
+    /** Whether a cluster's settings, as its log has them, equal a broker's in all that is set for destinations. */
+    static boolean haveDestinationsOf(String inLog, BrokerSettings broker) {
+        return withDestinations(new LinkedHashMap<>(), broker.destinations())
+                .differences(parse(inLog))
+                .isEmpty();
+    }
+
+    private static SharedSettings withDestinations(
+            Map<String, String> values, BrokerSettings.Destinations destinations) {
         for (DestinationSetting<?> setting : DestinationSettings.all()) {
             values.put(setting.name(), destinations.ofAll().getOrDefault(setting, setting.defaultText()));
         }
