@@ -48,7 +48,9 @@ final class HalfMessages extends Rig {
     /** What an undecided message of this rig takes in the log, about. */
     private static final int HALF_BYTES = 160;
 
-    private static final int SEGMENTS = 4;
+    /** The log's bound in docs/concepts/storage.md, beyond twice the pending bytes: at rest, and beside fast producers. */
+    private static final int SEGMENTS = 4, SEGMENTS_UNDER_LOAD = 8;
+
     private static final long SEGMENT_BYTES = 16 << 20;
 
     @Option(names = "--messages", defaultValue = "100000", description = "half messages")
@@ -153,11 +155,12 @@ final class HalfMessages extends Rig {
         goals.judge(this, Goals.readyAfterKill(broker));
         goals.judge(this, Goals.shortPauses("in the " + PING_SECONDS + " s after the start", waits));
         long limit = 2L * undecided * HALF_BYTES + SEGMENTS * SEGMENT_BYTES;
+        long limitUnderLoad = limit + (SEGMENTS_UNDER_LOAD - SEGMENTS) * SEGMENT_BYTES;
         UndecidedHalves.LogBytes log = halves.logBytesWithTraffic(spec.data(), limit);
         say(
-                "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limit is %,d MiB",
-                log.peak() >> 20, log.afterwards() >> 20, limit >> 20);
-        goals.enforce(this, Goal.of(log.peak() <= limit, "the log stays within its limit beside other traffic"));
+                "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limits are %,d and %,d MiB",
+                log.peak() >> 20, log.afterwards() >> 20, limitUnderLoad >> 20, limit >> 20);
+        goals.enforce(this, Goal.of(log.peak() <= limitUnderLoad, "the log stays within its limit beside other traffic"));
         if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
         checkAndStop(broker);
     }
