@@ -124,6 +124,7 @@ public final class Shard {
     private final PatternLifecycle patterns;
     private final RetentionQuota retentionQuota;
     private final RetentionManager retention;
+    private final Relocation relocation;
     private final AccessReview review;
     private volatile boolean stopped;
 
@@ -177,7 +178,7 @@ public final class Shard {
             missingSettings.created(destination);
             retention.applyTo(destination);
         });
-        Relocation relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
+        this.relocation = new Relocation(core, dispatcher, store.logSettings(), throttle, checkpointer::takeSoon);
         this.owed = new OwedWork(around.loop(), cycle, this::fail);
         this.delayed = new DelayedDelivery(core);
         this.expiry = new ExpirySweep(core, dispatcher);
@@ -309,6 +310,8 @@ public final class Shard {
             LOG.warn("LMQ230 A destination rule is ignored: {}", rule);
         review.begin();
         patterns.scheduleSweep();
+        // relocation follows checkpoints, and an idle broker takes none
+        cycle.runLater(settings.store().checkpointIntervalMillis(), relocation::start);
         sharding.start(core, network);
     }
 

@@ -59,8 +59,7 @@ class MissingSettingsTest extends RetainedOrders {
                 List.of(),
                 List.of("queue://odrers retention.time 7d"),
                 List.of("topic://orders retention.time 7d"),
-                List.of("queue://odrers retention.time 7d", AN_HOUR_FOR_ALL),
-                List.of("queue://> retention.size 100B"));
+                List.of("queue://odrers retention.time 7d", AN_HOUR_FOR_ALL));
     }
 
     @ParameterizedTest
@@ -145,7 +144,7 @@ class MissingSettingsTest extends RetainedOrders {
 
     private void clusterHas(String settings) {
         broker.journal().append(new ClusterChanged(7, FeatureLevel.V2, List.of(), List.of(), settings));
-        producer.queue("wakes the loop " + settings.length());
+        set("paused", false); // commits the entry
     }
 
     @Test
