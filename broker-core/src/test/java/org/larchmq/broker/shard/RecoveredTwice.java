@@ -26,7 +26,14 @@ public final class RecoveredTwice {
                 .as("damage of files that a crash must not hurt")
                 .isNull();
         RecoveredStore rebuilt = open(withoutCheckpoint, clock, settings, logs);
-        assertThat(StateText.difference(StateText.ofRecovered(usual.state()), StateText.ofRecovered(rebuilt.state())))
+        String expected = StateText.ofRecovered(usual.state());
+        String found = StateText.ofRecovered(rebuilt.state());
+        if (usual.state().outcomes().copyOfOneBefore(usual.log().startOffset()) != null) {
+            // the disk was full, so some outcomes are in the catalog only
+            expected = StateText.withoutOutcomes(expected);
+            found = StateText.withoutOutcomes(found);
+        }
+        assertThat(StateText.difference(expected, found))
                 .as("the state from the checkpoint, and the one that is rebuilt from the log alone")
                 .isEmpty();
         // a checkpoint can know of an epoch for whose entry the log had no room: no entry has that number

@@ -210,11 +210,11 @@ class HalfMessagesTest {
     void aRollbackEndsAHalfWhoseFirstMessageIsInADeletedSegment() {
         store(new HalfTerms(2, 3, 1, 0, 9, "shop", "alice"), message(12, 0));
 
-        shard.apply(new HalfDecided(
+        long outcome = shard.apply(new HalfDecided(
                 PRODUCER, 10, new Decision(1, HalfOutcome.ROLLED_BACK, DecidedBy.SENDER, 5), List.of()));
 
         assertThat(halves.haveMessagesFor(orders.id())).isFalse();
-        assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(shard.logEnd());
+        assertThat(shard.state.oldestNeeded(shard.logEnd())).isEqualTo(outcome);
     }
 
     @Test

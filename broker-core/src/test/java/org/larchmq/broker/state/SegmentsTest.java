@@ -9,6 +9,7 @@ import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.MessageEntry.StagedMoved;
+import org.larchmq.broker.journal.OutcomeEntry.OutcomesCopied;
 import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.state.HalfMessages.StoredHalf;
 import org.larchmq.broker.state.OpenTransactions.StagedPlace;
@@ -56,6 +57,8 @@ class SegmentsTest {
             long from = staged.physicalOffset();
             shard.apply(StagedMoved.of(staged.transactionId(), from, shard.payloadAt(from)));
         }
+        OutcomesCopied outcomes;
+        while ((outcomes = shard.state.outcomes().copyOfOneBefore(end)) != null) shard.apply(outcomes);
         HalfMessages halves = shard.state.halves();
         for (List<StoredHalf> some = List.of(); some != null; some = halves.before(end, Integer.MAX_VALUE)) {
             for (StoredHalf half : some) {

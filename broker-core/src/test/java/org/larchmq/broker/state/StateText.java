@@ -36,6 +36,11 @@ public final class StateText {
         return new StateText(true).describe(state);
     }
 
+    /** A text without the remembered outcomes. */
+    public static String withoutOutcomes(String text) {
+        return text.replaceAll("(?m)^(delay-due|delay-cancelled|half-decided) .*\n", "");
+    }
+
     /** The lines in which two texts differ; empty when they are the same. */
     public static String difference(String expected, String actual) {
         List<String> missing = new ArrayList<>(expected.lines().toList());
