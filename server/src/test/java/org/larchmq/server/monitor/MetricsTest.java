@@ -152,7 +152,8 @@ class MetricsTest {
                 new StoreView(0, 0, 1, false, true, 95, 100),
                 0,
                 0,
-                null);
+                null,
+                "Settings are missing from the configuration");
         Reading reading = new Reading(
                 Instant.EPOCH,
                 Node.Phase.STOPPING,
