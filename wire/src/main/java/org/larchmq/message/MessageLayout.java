@@ -79,6 +79,9 @@ public final class MessageLayout {
     /** A presence bit without a field: the foreign id is also the {@link DeduplicationId}. */
     public static final int FOREIGN_ID_IS_UNIQUE = 64;
 
+    /** A presence bit without a field: the broker has set the expiration of this scheduled message from a default. */
+    public static final int EXPIRATION_IS_DEFAULT = 128;
+
     public static final int BODY_NONE = 0;
     public static final int BODY_TEXT = 1;
     public static final int BODY_BYTES = 2;
@@ -185,6 +188,11 @@ public final class MessageLayout {
 
     public static long expirationMillis(ByteBuffer buffer, int at) {
         return buffer.getLong(at + EXPIRATION);
+    }
+
+    /** See {@link #EXPIRATION_IS_DEFAULT}. */
+    public static boolean hasDefaultExpiration(ByteBuffer buffer, int at) {
+        return (buffer.get(headersAt(at)) & EXPIRATION_IS_DEFAULT) != 0;
     }
 
     public static long deliveryTimeMillis(ByteBuffer buffer, int at) {

@@ -11,7 +11,6 @@ import org.larchmq.broker.access.SendingSessions;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
-import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.session.Client;
 import org.larchmq.message.DestinationKind;
@@ -22,17 +21,15 @@ import org.larchmq.message.ProtocolException;
 public final class Guard {
     final Foundation shard;
     final Backlogs backlogs;
-    final DestinationPolicy policy;
     final SendingSessions sendingSessions;
     final ObjectMemory objects = new ObjectMemory(Runtime.getRuntime().maxMemory());
     private final Access access;
     private final Map<String, Account> accounts = new HashMap<>();
 
-    public Guard(Foundation shard, Access access, Backlogs backlogs, DestinationPolicy policy) {
+    public Guard(Foundation shard, Access access, Backlogs backlogs) {
         this.shard = shard;
         this.access = access;
         this.backlogs = backlogs;
-        this.policy = policy;
         sendingSessions = access.sendingSessions();
         sendingSessions.clear();
     }

@@ -9,19 +9,15 @@ import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.commit.Foundation;
-import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
-import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Subscription;
-import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 
@@ -39,11 +35,6 @@ public final class SessionGuard {
     private static final int REFUSALS_PER_PAUSE = 10;
 
     private static final String RAISE = "raise the quota with `larchmq user set`";
-
-    private static final Answer.Refused NO_DEDUPLICATION = new Answer.Refused(
-            ErrorCode.LIMIT_REACHED,
-            DeduplicationId.PROPERTY
-                    + " needs feature level 2; upgrade all brokers, then run 'larchmq cluster upgrade'");
 
     private final Guard room;
     private final Foundation shard;
@@ -284,7 +275,6 @@ public final class SessionGuard {
         private List<Backlog> backlogs = List.of(); // of the destination and its matching patterns, if they have limits
         private long mostSessions; // 0 without a limit
         private boolean isFree;
-        private long timeToLiveMillis;
 
         private SendPermit(Destination destination, boolean isOwn) {
             this.destination = destination;
@@ -295,22 +285,11 @@ public final class SessionGuard {
             return destination;
         }
 
-        /** Applies the limits and the default time to live to a message. Returns why it is refused; null when it is taken. */
+        /** Applies the permissions and limits to a message. Returns why it is refused; null when it is taken. */
         public Answer.Refused admit(MessageRef message) {
             if (rulesSeen != access.rules() || settingsSeen != settings.changes() || patternsSeen != patterns.version())
                 renew();
-            if (timeToLiveMillis != DestinationSettings.NO_LIMIT && message.expirationMillis() == 0)
-                setExpiration(message);
-            if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
-                return NO_DEDUPLICATION;
             return isFree ? null : check(message);
-        }
-
-        /** Counts from the delivery time, so that a scheduled message cannot expire before it is due. */
-        private void setExpiration(MessageRef message) {
-            long start = Math.max(shard.clock().currentTimeMillis(), message.deliveryTimeMillis());
-            long expiration = start + Math.min(timeToLiveMillis, Long.MAX_VALUE - start);
-            message.buffer().putLong(message.at() + MessageLayout.EXPIRATION, expiration);
         }
 
         private void renew() {
@@ -319,7 +298,6 @@ public final class SessionGuard {
             isAllowed = isOwn || allows(Permission.SEND, destination.kind(), destination.name());
             patternsSeen = patterns.version();
             backlogs = room.backlogs.filledBy(destination);
-            timeToLiveMillis = room.policy.timeToLiveMillis(destination);
             mostSessions = account.limit(UserLimit.SESSIONS);
             isFree = isAllowed && backlogs.isEmpty() && !account.hasRate() && mostSessions == 0;
         }

@@ -8,7 +8,6 @@ import org.larchmq.broker.journal.HalfEntry.Decision;
 import org.larchmq.broker.journal.HalfEntry.HalfDecided;
 import org.larchmq.broker.journal.HalfEntry.HalfOutcome;
 import org.larchmq.broker.journal.HalfEntry.HalfPlace;
-import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.HalfMessages.Half;
@@ -18,14 +17,12 @@ import org.larchmq.broker.state.ShardState;
 final class Deciding {
     private final Foundation shard;
     private final HalfMessages halves;
-    private final DelayedDelivery delayed;
     private final Deduplicator deduplicator;
     private final RedeliveryRules redeliveryRules;
 
-    Deciding(Foundation shard, DelayedDelivery delayed, RedeliveryRules redeliveryRules, Deduplicator deduplicator) {
+    Deciding(Foundation shard, RedeliveryRules redeliveryRules, Deduplicator deduplicator) {
         this.shard = shard;
         this.halves = shard.state().halves();
-        this.delayed = delayed;
         this.deduplicator = deduplicator;
         this.redeliveryRules = redeliveryRules;
     }
@@ -46,11 +43,6 @@ final class Deciding {
         shard.journal()
                 .appendAccepted(
                         new HalfDecided(half.producerId(), half.sequence(), decision, places, verdict.accepted()));
-        for (HalfPlace place : places) {
-            if (place.isInQueue()) continue;
-            delayed.start();
-            break;
-        }
         shard.cycle().schedule();
     }
 

@@ -16,8 +16,6 @@ import org.larchmq.broker.journal.HalfEntry.Decision;
 import org.larchmq.broker.journal.HalfEntry.HalfOutcome;
 import org.larchmq.broker.journal.HalfEntry.HalfStored;
 import org.larchmq.broker.journal.HalfTerms;
-import org.larchmq.broker.ownership.SessionRoutes;
-import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.send.Deduplicator;
 import org.larchmq.broker.send.LimitWithReserve;
@@ -35,7 +33,6 @@ import org.larchmq.broker.state.HalfMessages;
 import org.larchmq.broker.state.HalfMessages.Half;
 import org.larchmq.broker.topology.SessionDestinations;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 
 /**
@@ -70,7 +67,6 @@ public final class Halves {
             Foundation shard,
             HalfSettings settings,
             Admission admission,
-            DelayedDelivery delayed,
             RedeliveryRules redeliveryRules,
             Deduplicator deduplicator) {
         this.shard = shard;
@@ -78,7 +74,7 @@ public final class Halves {
         this.settings = settings;
         this.limit = new LimitWithReserve(settings.max());
         this.admission = admission;
-        this.deciding = new Deciding(shard, delayed, redeliveryRules, deduplicator);
+        this.deciding = new Deciding(shard, redeliveryRules, deduplicator);
         this.checkBack = new CheckBack(shard, settings, listeners, deciding, openSessions::contains);
     }
 
@@ -219,42 +215,28 @@ public final class Halves {
                             + messages.bytes() + "; send fewer or smaller ones");
         }
         if (!admission.hasRoom()) return new Answer.Refused(ErrorCode.DISK_FULL, Admission.DISK_FULL);
-        Answer.Refused[] first = new Answer.Refused[1];
-        int[] index = {0};
-        messages.forEach((number, message) -> {
-            if (first[0] != null) return;
-            first[0] = wrong(destinations, number, message);
-            if (first[0] == null) index[0]++;
-        });
-        return first[0] == null || messages.count() == 1 ? first[0] : first[0].atIndex(index[0]);
+        return admission.admitAll(
+                destinations,
+                messages,
+                (refused, index) -> messages.count() == 1 ? refused : refused.atIndex(index),
+                this::whyNotTo);
     }
 
-    private Answer.Refused wrong(SessionDestinations destinations, int number, MessageRef message) {
-        if (number == SessionRoutes.STALE) return destinations.routes().staleRefusal();
-        Destination destination = destinations.find(number);
-        if (destination == null) {
-            return new Answer.Refused(ErrorCode.INVALID_DESTINATION, destinations.whyNotFound(number));
-        }
+    private Answer.Refused whyNotTo(Destination destination) {
         if (destination.kind().isTemporary()) {
             return new Answer.Refused(
                     ErrorCode.INVALID_DESTINATION,
                     "a transactional message may outlive the temporary " + destination
                             + "; send it to a permanent one");
         }
-        if (!limit.admits(halves.messageCount(), halves.messagesFor(number))) {
+        if (!limit.admits(halves.messageCount(), halves.messagesFor(destination.id()))) {
             return new Answer.Refused(
                     ErrorCode.LIMIT_REACHED,
                     limit.max()
                             + " transactional messages are pending, the maximum (transactional.max); commit or roll back"
                             + " some with 'larchmq transactions', or raise it");
         }
-        if (message.size() > admission.maxWholeMessageBytes()) {
-            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, admission.tooLarge(message.size()));
-        }
-        if (admission.isScheduleFull(destination, message)) {
-            return new Answer.Refused(ErrorCode.LIMIT_REACHED, admission.scheduleFull());
-        }
-        return destinations.admit(destination, message);
+        return null;
     }
 
     /** Without room for all of them the connection ends, and the first ones are rolled back when the half is due. */

@@ -38,6 +38,7 @@ public final class DelayedDelivery {
         this.clock = shard.clock();
         this.alarm = new Alarm(shard.loop(), clock::nanoTime, 0, this::look);
         this.cycle = shard.cycle();
+        state.schedule().onAdded(this::start);
         boolean hasInherited = !state.schedule().isIdle();
         state.resumption().takeOver(state.epoch(), shard.log().endOffset(), hasInherited);
         if (hasInherited) shard.loop().executeLater(this::endGracePeriod, SubscriptionResumption.GRACE_MILLIS);
@@ -47,7 +48,7 @@ public final class DelayedDelivery {
         if (!cycle.isEnding()) state.resumption().endGracePeriod();
     }
 
-    /** To be called when there may be a message that is due earlier than those before. */
+    /** Sets the timer for the earliest message. Call it once after recovery; the schedule reports later additions. */
     public void start() {
         if (state.schedule().isIdle()) return;
         long due = state.schedule().nextDueMillis();

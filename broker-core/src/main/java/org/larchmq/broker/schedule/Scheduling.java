@@ -15,6 +15,7 @@ import org.larchmq.broker.guard.Guard;
 import org.larchmq.broker.journal.MessageEntry.MessageMoved;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
 import org.larchmq.broker.journal.StoredPayload;
+import org.larchmq.broker.policy.DefaultExpiration;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ScheduleRequest;
@@ -49,14 +50,12 @@ public final class Scheduling {
 
     private final Foundation shard;
     private final Schedule schedule;
-    private final DelayedDelivery delivery;
     private final Guard guard;
 
-    public Scheduling(Foundation shard, DelayedDelivery delivery, Guard guard) {
+    public Scheduling(Foundation shard, Guard guard) {
         this.guard = guard;
         this.shard = shard;
         this.schedule = shard.state().schedule();
-        this.delivery = delivery;
     }
 
     /** Answers a request when what it has changed is committed. */
@@ -146,12 +145,11 @@ public final class Scheduling {
         }
         ByteBuffer stored = ByteBuffer.allocate(read.remaining()).put(read).flip();
         int at = StoredPayload.messageAt(stored, 0);
+        DefaultExpiration.reschedule(stored, at, Math.max(1, deliverAtMillis), shard.clock().currentTimeMillis());
         checkMovable(id, stored, at, deliverAtMillis);
-        stored.putLong(at + MessageLayout.DELIVERY_TIME, Math.max(1, deliverAtMillis));
         boolean isVolatile = StoredPayload.isVolatile(stored, 0);
         shard.journal()
                 .appendAccepted(MessageMoved.of(place.destinationId(), ~place.physicalOffset(), isVolatile, stored));
-        delivery.start();
         return new Answer.Report("id=" + id + "\toutcome=moved\n", true);
     }
 

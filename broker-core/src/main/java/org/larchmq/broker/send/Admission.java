@@ -1,21 +1,31 @@
 package org.larchmq.broker.send;
 
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.ownership.SessionRoutes;
+import org.larchmq.broker.policy.DefaultExpiration;
+import org.larchmq.broker.policy.DestinationPolicy;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.SessionOutput;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.HalfMessages;
+import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.broker.state.Schedule;
-import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.topology.SessionDestinations;
+import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.store.log.CommitLog;
 
 /**
- * Knows the limits of what is sent: the destination must be open, and the message no larger than settings allow. {@link
- * #hasRoom} tells whether the disk takes more. Shard thread only.
+ * The one step that admits a message, whether it is sent alone, in a transaction or as a half message, or is imported. It applies
+ * the size and schedule limits and the default time to live; a session's messages also pass its permissions, quotas and the
+ * destination's limits. {@link #hasRoom} tells whether the disk takes more. Shard thread only.
  */
 public final class Admission {
     public static final String DISK_FULL =
@@ -25,22 +35,36 @@ public final class Admission {
     /** What a log entry needs beside the message in it. */
     private static final int ENTRY_OVERHEAD_BYTES = 2048;
 
+    private static final Answer.Refused NO_DEDUPLICATION = new Answer.Refused(
+            ErrorCode.LIMIT_REACHED,
+            DeduplicationId.PROPERTY
+                    + " needs feature level 2; upgrade all brokers, then run 'larchmq cluster upgrade'");
+
+    private final Foundation shard;
+    private final DestinationPolicy policy;
+    private final RunTimeSettings settings;
     private final CommitLog log;
     private final Schedule schedule;
     private final HalfMessages halves;
     private final LimitWithReserve delayed;
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
+    private long settingsSeen = -1;
+    private boolean hasDefaultTimeToLive;
 
     /**
      * @param maxDelayed      messages that may wait for their delivery time
      * @param maxMessageBytes largest encoded message, whole or in parts
      * @param maxEntryBytes   largest entry of a log with segments of this size
      */
-    public Admission(CommitLog log, ShardState state, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
-        this.log = log;
-        this.schedule = state.schedule();
-        this.halves = state.halves();
+    public Admission(
+            Foundation shard, DestinationPolicy policy, int maxDelayed, int maxMessageBytes, int maxEntryBytes) {
+        this.shard = shard;
+        this.policy = policy;
+        this.settings = shard.state().settings();
+        this.log = shard.log();
+        this.schedule = shard.state().schedule();
+        this.halves = shard.state().halves();
         this.delayed = new LimitWithReserve(maxDelayed);
         this.maxMessageBytes = maxMessageBytes;
         int storableBytes = Math.min(maxMessageBytes, maxEntryBytes - ENTRY_OVERHEAD_BYTES);
@@ -59,35 +83,84 @@ public final class Admission {
             return null;
         }
         Destination found = destinations.find(destination);
-        if (found == null) {
-            output.refused(sendSequence, ErrorCode.INVALID_DESTINATION, destinations.whyNotFound(destination));
-            return null;
-        }
-        if (message.size() > maxWholeMessageBytes) {
-            output.refused(sendSequence, ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
-            return null;
-        }
-        if (isScheduleFull(found, message)) {
-            output.refused(sendSequence, ErrorCode.LIMIT_REACHED, scheduleFull());
-            return null;
-        }
-        Answer.Refused refused = destinations.admit(found, message);
+        Answer.Refused refused = found == null ? notFound(destinations, destination) : admit(destinations, found, message);
         if (refused == null) return found;
         output.refused(sendSequence, refused.code(), refused.why());
         return null;
     }
 
-    /** Whether the message has a delivery time, and so many wait for theirs that it cannot be taken. */
-    public boolean isScheduleFull(Destination destination, MessageRef message) {
-        if (message.deliveryTimeMillis() <= 0) return false;
+    /**
+     * Admits messages that are stored together. Returns the refusal of the first that is not admitted; null for none.
+     *
+     * @param atIndex    adds the message's position among these to its refusal
+     * @param furtherRule a rule of the caller about each destination; returns null to accept
+     */
+    public Answer.Refused admitAll(
+            SessionDestinations destinations,
+            Messages messages,
+            BiFunction<Answer.Refused, Integer, Answer.Refused> atIndex,
+            Function<Destination, Answer.Refused> furtherRule) {
+        Answer.Refused[] first = new Answer.Refused[1];
+        int[] index = {0};
+        messages.forEach((number, message) -> {
+            if (first[0] != null) return;
+            Destination found = number == SessionRoutes.STALE ? null : destinations.find(number);
+            first[0] = found == null ? notFound(destinations, number) : furtherRule.apply(found);
+            if (first[0] == null) first[0] = admit(destinations, found, message);
+            if (first[0] == null) index[0]++;
+        });
+        return first[0] == null ? null : atIndex.apply(first[0], index[0]);
+    }
+
+    private static Answer.Refused notFound(SessionDestinations destinations, int number) {
+        if (number == SessionRoutes.STALE) return destinations.routes().staleRefusal();
+        return new Answer.Refused(ErrorCode.INVALID_DESTINATION, destinations.whyNotFound(number));
+    }
+
+    private Answer.Refused admit(SessionDestinations destinations, Destination destination, MessageRef message) {
+        Answer.Refused refused = admitNew(destination, message, message.deliveryTimeMillis() > 0);
+        return refused != null ? refused : destinations.admit(destination, message);
+    }
+
+    /** Applies the rules that do not depend on the sender to a new message, and may set its expiration. Null if it is admitted. */
+    Answer.Refused admitNew(Destination destination, MessageRef message, boolean isScheduled) {
+        Answer.Refused refused = admitCopy(destination, message, isScheduled);
+        if (refused != null) return refused;
+        if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
+            return NO_DEDUPLICATION;
+        if (hasDefaultTimeToLive() && message.expirationMillis() == 0) {
+            long timeToLive = policy.timeToLiveMillis(destination);
+            if (timeToLive != DestinationSettings.NO_LIMIT)
+                DefaultExpiration.set(message.buffer(), message.at(), timeToLive, shard.clock().currentTimeMillis());
+        }
+        return null;
+    }
+
+    /** Like {@link #admitNew}, for a message that a broker has admitted before: it stays unchanged. */
+    Answer.Refused admitCopy(Destination destination, MessageRef message, boolean isScheduled) {
+        if (message.size() > maxWholeMessageBytes)
+            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
+        if (isScheduled && isScheduleFull(destination)) return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
+        return null;
+    }
+
+    /** Whether any destination has one. Cached, because every message asks. */
+    private boolean hasDefaultTimeToLive() {
+        if (settingsSeen != settings.changes()) {
+            settingsSeen = settings.changes();
+            hasDefaultTimeToLive = policy.isSet(DestinationSettings.TIME_TO_LIVE);
+        }
+        return hasDefaultTimeToLive;
+    }
+
+    private boolean isScheduleFull(Destination destination) {
         int waiting = schedule.size() + halves.delayedMessages(); // the commit of a half cannot be refused
         // any client can make thousands of temporary destinations
         if (destination.kind().isTemporary()) return waiting >= delayed.max();
         return !delayed.admits(waiting, destination.delayedMessages() + halves.delayedMessagesFor(destination.id()));
     }
 
-    /** Says what to do when {@link #isScheduleFull}. */
-    public String scheduleFull() {
+    private String scheduleFull() {
         return delayed.max() + " messages are scheduled, the maximum (schedule.max); cancel some with 'larchmq schedule"
                 + " cancel', raise it, or send without a delay";
     }

@@ -14,6 +14,7 @@ import org.larchmq.broker.journal.Detour;
 import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.retention.MessageSources;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.MessageSource;
@@ -130,14 +131,12 @@ public final class MessageImporter {
                     content);
         } else if (trail != null && !target.isTopic()) {
             forward(target, 0, trail, content);
-        } else if (content.deliveryTimeMillis() <= shard.clock().currentTimeMillis()) {
-            sends.writer.store(client, target, content);
-        } else if (sends.admission.isScheduleFull(target, content)) {
-            throw new ProtocolException(ErrorCode.LIMIT_REACHED, sends.admission.scheduleFull());
         } else {
-            makeIdUnique(content);
-            sends.writer.storeDelayed(client, target, content);
-            sends.delayed.start();
+            boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis();
+            Answer.Refused refused = sends.admission.admitCopy(target, content, isScheduled);
+            if (refused != null) throw new ProtocolException(refused.code(), refused.why());
+            if (isScheduled) makeIdUnique(content);
+            sends.writer.store(client, target, content, null, isScheduled);
         }
     }
 

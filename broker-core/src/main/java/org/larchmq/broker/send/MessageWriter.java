@@ -44,11 +44,20 @@ public final class MessageWriter {
         return deduplicator.idOf(destination, message);
     }
 
-    /** Stores a message, delayed or not, unless its id is in the destination's window. */
-    void storeOnce(Client client, Destination destination, MessageRef message, Fingerprint id) {
-        if (!deduplicator.admit(destination, id, message)) logSequenceOnly(client, message);
-        else if (isDelayed(message)) storeDelayed(client, destination, message, id);
-        else store(client, destination, message, id);
+    /**
+     * Stores a message outside of a transaction, unless its id is in the destination's window.
+     *
+     * @param id null if it is not to be deduplicated
+     * @return false for a duplicate
+     */
+    boolean store(Client client, Destination destination, MessageRef message, Fingerprint id, boolean isDelayed) {
+        if (id != null && !deduplicator.admit(destination, id, message)) {
+            logSequenceOnly(client, message);
+            return false;
+        }
+        if (isDelayed) storeDelayed(client, destination, message, id);
+        else storeAtEnd(client, destination, message, id);
+        return true;
     }
 
     /** Excludes the duplicates of a transaction or branch. Call it right before appending the commit entry. */
@@ -62,11 +71,7 @@ public final class MessageWriter {
     }
 
     /** Stores a message at the end of its queue or topic. */
-    void store(Client client, Destination destination, MessageRef message) {
-        store(client, destination, message, null);
-    }
-
-    private void store(Client client, Destination destination, MessageRef message, Fingerprint id) {
+    private void storeAtEnd(Client client, Destination destination, MessageRef message, Fingerprint id) {
         int priority = message.priority();
         long queueOffset = state.nextQueueOffset(destination.id(), priority);
         boolean hasNoLocal = destination.hasNoLocalSubscriptions()
@@ -102,10 +107,6 @@ public final class MessageWriter {
     }
 
     /** Stores a message that becomes visible at its delivery time. */
-    void storeDelayed(Client client, Destination destination, MessageRef message) {
-        storeDelayed(client, destination, message, null);
-    }
-
     private void storeDelayed(Client client, Destination destination, MessageRef message, Fingerprint id) {
         String publisher = publisherLater(client, destination);
         stored.set(destination.id(), 0, MessageEntry.DELAYED, isVolatile(message, id), publisher, message)

@@ -2,7 +2,6 @@ package org.larchmq.broker.send;
 
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.Timings;
-import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.topology.SessionDestinations;
 
@@ -11,20 +10,17 @@ public final class Sends {
     final Foundation shard;
     final Admission admission;
     final MessageWriter writer;
-    final DelayedDelivery delayed;
     final Timings timings;
     /** See {@link #memoryKnownSince}. */
     final long runBegan;
 
     private Runnable keepsLog = () -> {};
 
-    public Sends(
-            Foundation shard, Admission admission, MessageWriter writer, DelayedDelivery delayed, Timings timings) {
+    public Sends(Foundation shard, Admission admission, MessageWriter writer, Timings timings) {
         this.timings = timings;
         this.shard = shard;
         this.admission = admission;
         this.writer = writer;
-        this.delayed = delayed;
         this.runBegan =
                 Math.min(shard.log().endOffset(), shard.state().duplicates().inheritedSince());
     }

@@ -55,53 +55,30 @@ public final class SessionSends {
         if (destination == null) return;
         client.countSent();
         Fingerprint id = writer.idOf(destination, message);
-        if (id != null) {
-            sendOnce(sendSequence, destination, message, id);
-            return;
-        }
-        boolean persistent = message.isPersistent();
         boolean delayed = writer.isDelayed(message);
-        boolean survives = persistent && (delayed || message.isLarge() || state.isLogged(destination));
-        if (!delayed && !message.isLarge() && !survives && isKeptInMemory(destination, message)) {
+        boolean mustBeLogged = id != null || delayed || message.isLarge();
+        // A duplicate also waits for the commit: its original may not be durable yet.
+        boolean survives = id != null || message.isPersistent() && (mustBeLogged || state.isLogged(destination));
+        if (!mustBeLogged && !survives && isKeptInMemory(destination, message)) {
             output.confirmed(sendSequence);
             cycle.schedule();
             return;
         }
         if (!admission.hasRoom()) {
-            output.refused(sendSequence, persistent ? ErrorCode.DISK_FULL : ErrorCode.MEMORY_FULL, Admission.DISK_FULL);
+            ErrorCode code = id != null || message.isPersistent() ? ErrorCode.DISK_FULL : ErrorCode.MEMORY_FULL;
+            output.refused(sendSequence, code, Admission.DISK_FULL);
             return;
         }
-        if (delayed) {
-            writer.storeDelayed(client, destination, message);
-            sends.delayed.start();
-        } else if (survives && isUnwanted(destination, message)) {
-            writer.discard(client, destination, message);
-        } else {
-            writer.store(client, destination, message);
-        }
+        if (!mustBeLogged && survives && isUnwanted(destination, message)) writer.discard(client, destination, message);
+        else writer.store(client, destination, message, id, delayed);
         if (survives) sends.timings.sent(cycle, output);
         if (survives) cycle.confirmWhenCommitted(output, sendSequence);
         else output.confirmed(sendSequence); // nobody has it after a restart: it is in the log for want of memory only
         cycle.schedule();
     }
 
-    /** A duplicate also waits for the commit: its original may not be durable yet. */
-    private void sendOnce(long sendSequence, Destination destination, MessageRef message, Fingerprint id) {
-        if (!admission.hasRoom()) {
-            output.refused(sendSequence, ErrorCode.DISK_FULL, Admission.DISK_FULL);
-            return;
-        }
-        writer.storeOnce(client, destination, message, id);
-        if (writer.isDelayed(message)) sends.delayed.start();
-        sends.timings.sent(cycle, output);
-        cycle.confirmWhenCommitted(output, sendSequence);
-        cycle.schedule();
-    }
-
-    /** The body of a large message is in the log already. */
     private boolean isUnwanted(Destination destination, MessageRef message) {
         return destination.isTopic()
-                && !message.isLarge()
                 && !destination.mayWant(message, client.publisher())
                 && !state.patterns().anyMatching(destination, pattern -> pattern.mayWant(message, client.publisher()));
     }

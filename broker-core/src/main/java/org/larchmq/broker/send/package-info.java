@@ -3,8 +3,8 @@
  * when the disk is full; otherwise it goes into the log, or into memory when it need not survive.
  *
  * <p>Called by: the door and transactions. Calls: topology, journal, state, commit. Threads: the shard's loop only.
- * Start reading at {@link org.larchmq.broker.send.SessionSends#send}; it refuses, {@link
- * org.larchmq.broker.send.Admission} only knows the limits. A send of a transaction is refused in the transaction package,
- * a half message in the half package. The guard package decides about permissions and the limits of users and destinations.
+ * Start reading at {@link org.larchmq.broker.send.SessionSends#send}. {@link
+ * org.larchmq.broker.send.Admission} has the rules for every message, also those of transactions, half messages and imports.
+ * The guard package decides about permissions and the limits of users and destinations.
  */
 package org.larchmq.broker.send;

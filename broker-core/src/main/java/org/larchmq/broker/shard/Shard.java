@@ -186,8 +186,8 @@ public final class Shard {
         new RedeliveryTimer(core, dispatcher);
 
         Admission admission = new Admission(
-                log,
-                state,
+                core,
+                destinationPolicy,
                 settings.schedule().max(),
                 settings.limits().maxMessageBytes(),
                 store.logSettings().maxEntryBytes());
@@ -266,8 +266,8 @@ public final class Shard {
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());
-        Transactions transactions = new Transactions(core, settings.limits(), admission, writer, delayed, owed);
-        Guard guard = new Guard(core, settings.authenticator().access(), backlogs, destinationPolicy);
+        Transactions transactions = new Transactions(core, settings.limits(), admission, writer, owed);
+        Guard guard = new Guard(core, settings.authenticator().access(), backlogs);
         Finder finder = new Finder(core, dispatcher, destinationPolicy, checkpointer.indexer(), traces);
         Branches branches = new Branches(transactions, new BranchReturns(state, dispatcher, redeliveries, owed));
         return new Rooms(
@@ -275,14 +275,14 @@ public final class Shard {
                 guard,
                 topology,
                 new SubscriptionCoordinator(core, topology, queries),
-                new Sends(core, admission, writer, delayed, timings),
+                new Sends(core, admission, writer, timings),
                 new Consumers(core, settings.limits(), topology, dispatcher, redeliveries, owed),
                 transactions,
                 branches,
                 new CrossShardTransactions(transactions, branches, sharding.directory(), sharding.calls()),
-                new Halves(core, settings.transactional(), admission, delayed, redeliveryRules, deduplicator),
+                new Halves(core, settings.transactional(), admission, redeliveryRules, deduplicator),
                 new SettingChanges(state.settings(), core.journal(), destinationPolicy),
-                new Scheduling(core, delayed, guard),
+                new Scheduling(core, guard),
                 new SeekHandler(
                         core, dispatcher, destinationPolicy, backlogs, guard, owed, finder, sessions::consuming),
                 finder,

@@ -1,9 +1,7 @@
 package org.larchmq.broker.state;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import org.larchmq.broker.journal.BranchEntry;
 import org.larchmq.broker.journal.BranchEntry.BranchCommitted;
@@ -32,7 +30,7 @@ import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
 final class Decisions {
     private final OpenTransactions open;
     private final PreparedBranches branches;
-    private final Messages messages;
+    private final Publisher publisher;
     private final Cursors cursors;
     private final DuplicateDetection duplicates;
     private LongConsumer whenEnded = transactionId -> {};
@@ -40,12 +38,12 @@ final class Decisions {
     Decisions(
             OpenTransactions open,
             PreparedBranches branches,
-            Messages messages,
+            Publisher publisher,
             Cursors cursors,
             DuplicateDetection duplicates) {
         this.open = open;
         this.branches = branches;
-        this.messages = messages;
+        this.publisher = publisher;
         this.cursors = cursors;
         this.duplicates = duplicates;
     }
@@ -75,7 +73,7 @@ final class Decisions {
         List<StagedMessage> staged = open.remove(committed.transactionId());
         whenEnded.accept(committed.transactionId());
         duplicates.committed(committed.transactionId());
-        messages.publish(staged, committed.places());
+        publisher.publish(staged, committed.places());
         cursors.settle(committed.acknowledged());
     }
 
@@ -98,7 +96,7 @@ final class Decisions {
         PreparedBranch branch = branches.of(committed.transactionId());
         if (branch == null) return;
         whenEnded.accept(committed.transactionId());
-        messages.publish(branch.staged(), committed.places());
+        publisher.publish(branch.staged(), committed.places());
         cursors.settle(branch.acknowledged());
         branches.markChanged();
         if (committed.heuristic()) branch.decided(PreparedBranch.Outcome.HEURISTICALLY_COMMITTED);
@@ -117,23 +115,23 @@ final class Decisions {
 
     /** Where the staged messages of a transaction go when it commits now. */
     List<FirstOffset> placesOf(long transactionId) {
-        Set<Long> seen = new HashSet<>();
+        OffsetPlan plan = publisher.planOffsets();
         List<FirstOffset> places = new ArrayList<>(1);
         long lastLane = -1;
         for (StagedMessage message : open.of(transactionId)) {
             long lane = Queues.idOf(message.destinationId(), message.priority());
             if (lane == lastLane || message.deliverAtMillis() != 0) continue;
             lastLane = lane;
-            if (!seen.add(lane)) continue;
-            long next = messages.nextPlace(message.destinationId(), message.priority());
-            places.add(new FirstOffset(message.destinationId(), message.priority(), next));
-            for (Destination pattern : messages.patternsMatching(message.destinationId())) {
-                if (!seen.add(Queues.idOf(pattern.id(), message.priority()))) continue;
-                places.add(new FirstOffset(
-                        pattern.id(), message.priority(), messages.nextPlace(pattern.id(), message.priority())));
-            }
+            addFirstOffset(plan, message.destinationId(), message.priority(), places);
+            for (Destination pattern : plan.patternsOf(message.destinationId()))
+                addFirstOffset(plan, pattern.id(), message.priority(), places);
         }
         return places;
+    }
+
+    private static void addFirstOffset(OffsetPlan plan, int destinationId, int priority, List<FirstOffset> places) {
+        if (!plan.hasTaken(destinationId, priority))
+            places.add(new FirstOffset(destinationId, priority, plan.next(destinationId, priority)));
     }
 
     private void forget(BranchForgotten forgotten) {

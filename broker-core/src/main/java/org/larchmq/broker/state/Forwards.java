@@ -10,15 +10,15 @@ import org.larchmq.message.Trail;
 final class Forwards {
     private final Directory directory;
     private final Topology topology;
-    private final Queues queues;
+    private final Publisher publisher;
     private final Cursors cursors;
     private final LargeMessages large;
     private final NewMessage message = new NewMessage();
 
-    Forwards(Directory directory, Topology topology, Queues queues, Cursors cursors, LargeMessages large) {
+    Forwards(Directory directory, Topology topology, Publisher publisher, Cursors cursors, LargeMessages large) {
         this.directory = directory;
         this.topology = topology;
-        this.queues = queues;
+        this.publisher = publisher;
         this.cursors = cursors;
         this.large = large;
     }
@@ -36,8 +36,7 @@ final class Forwards {
         if (content.isLarge()) large.stored(physicalOffset, content.buffer(), content.at());
         message.set(holder.id(), false, content).at(physicalOffset, entryBytes);
         if (detour.trail().outlivesExpiration()) message.expirationMillis = NewMessage.NEVER;
-        queues.append(message, forwarded.queueOffset());
-        if (forwarded.fanOut() != null) queues.fanOut(message, forwarded.fanOut());
+        publisher.publish(message, forwarded.queueOffset(), forwarded.fanOut());
         if (holder.retention() != null && (!content.isPersistent() || isRedrive(detour, holder))) {
             holder.retention().release(content.priority(), forwarded.queueOffset(), forwarded.queueOffset() + 1);
         }

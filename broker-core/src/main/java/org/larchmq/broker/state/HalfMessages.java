@@ -33,7 +33,7 @@ import org.larchmq.store.catalog.CatalogKey;
 public final class HalfMessages implements StatePart {
     private static final int MOST_OWNERS = 1000;
 
-    private final Messages messages;
+    private final Publisher publisher;
     private final HalfRows rows = new HalfRows();
     private final IdHash hash = new IdHash();
     private final SlotIndex byId = new SlotIndex();
@@ -51,8 +51,8 @@ public final class HalfMessages implements StatePart {
 
     private record Owner(String group, String user) {}
 
-    HalfMessages(Messages messages, Outcomes outcomes) {
-        this.messages = messages;
+    HalfMessages(Publisher publisher, Outcomes outcomes) {
+        this.publisher = publisher;
         this.decided = outcomes.decided;
     }
 
@@ -230,7 +230,7 @@ public final class HalfMessages implements StatePart {
 
     /** @param duplicates the physicalOffsets of messages that go nowhere */
     public List<HalfPlace> placesOf(Half half, Elsewhere elsewhere, Set<Long> duplicates) {
-        Map<Long, Long> next = new HashMap<>();
+        OffsetPlan plan = publisher.planOffsets();
         List<HalfPlace> places = new ArrayList<>(half.count);
         for (int i = 0; i < half.count; i++) {
             HalfMessage message = rows.get(slotOf(half.producerId, half.sequence + i));
@@ -238,27 +238,19 @@ public final class HalfMessages implements StatePart {
                     ? DeduplicationEntry.NOWHERE
                     : elsewhere.destinationOf(message.destinationId());
             boolean isDelayed = to == message.destinationId() && message.deliverAtMillis() != 0;
-            long place = isDelayed
-                    ? HalfEntry.NEW
-                    : next.merge(
-                            Queues.idOf(to, message.priority()),
-                            messages.nextPlace(to, message.priority()),
-                            (taken, end) -> taken + 1);
+            long place = isDelayed ? HalfEntry.NEW : plan.next(to, message.priority());
             places.add(new HalfPlace(
                     to, message.priority(), place, message.physicalOffset(), message.entryBytes(), message.tagHash()));
         }
-        for (int i = 0; i < half.count; i++) if (places.get(i).isInQueue()) addPatterns(places.get(i), next, places);
+        for (int i = 0; i < half.count; i++) if (places.get(i).isInQueue()) addPatterns(places.get(i), plan, places);
         return places;
     }
 
     /** Adds a message's offsets in the matching wildcard patterns. */
-    private void addPatterns(HalfPlace inTopic, Map<Long, Long> next, List<HalfPlace> places) {
+    private static void addPatterns(HalfPlace inTopic, OffsetPlan plan, List<HalfPlace> places) {
         int priority = inTopic.priority();
-        for (Destination pattern : messages.patternsMatching(inTopic.destinationId())) {
-            long offset = next.merge(
-                    Queues.idOf(pattern.id(), priority),
-                    messages.nextPlace(pattern.id(), priority),
-                    (taken, end) -> taken + 1);
+        for (Destination pattern : plan.patternsOf(inTopic.destinationId())) {
+            long offset = plan.next(pattern.id(), priority);
             places.add(new HalfPlace(
                     pattern.id(), priority, offset, inTopic.physicalOffset(), inTopic.entryBytes(), inTopic.tagHash()));
         }
@@ -384,10 +376,10 @@ public final class HalfMessages implements StatePart {
             HalfMessage message = remove(slotOf(half.producerId(), half.sequence(), i));
             if (i >= half.places().size()) continue;
             HalfPlace place = half.places().get(i);
-            if (place.isInQueue()) messages.publish(NewMessage.of(place), place.queueOffset());
-            else if (message != null) messages.publish(message.delayed(), Queues.NEXT);
+            if (place.isInQueue()) publisher.publish(NewMessage.of(place), place.queueOffset(), null);
+            else if (message != null) publisher.publish(message.delayed(), Queues.NEXT, null);
         }
-        for (DestinationFingerprint id : half.ids()) messages.remember(id.destinationId(), id.fingerprint());
+        for (DestinationFingerprint id : half.ids()) publisher.remember(id.destinationId(), id.fingerprint());
         long how = (long) decision.outcome().ordinal() << 8 | decision.by().ordinal();
         decided.add(physicalOffset, half.producerId(), half.sequence(), decision.owner(), how, decision.atMillis());
     }

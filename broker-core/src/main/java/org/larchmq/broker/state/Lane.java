@@ -74,7 +74,7 @@ public final class Lane {
         mayExpire = false;
     }
 
-    /** The last row is of a message for which there was no room in memory. */
+    /** The last row is of a message that later ones in memory must not overtake. */
     void overflowed() {
         overflowEnd = logged.endOffset();
     }

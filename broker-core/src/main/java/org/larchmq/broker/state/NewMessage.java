@@ -1,6 +1,7 @@
 package org.larchmq.broker.state;
 
 import org.larchmq.broker.journal.DueMessages;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.journal.HalfEntry.HalfPlace;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
@@ -20,6 +21,13 @@ final class NewMessage {
     int destinationId;
     int priority;
     boolean isVolatile;
+
+    /** Whether it was sent as non-persistent; known only while the entry with the message itself is applied. */
+    boolean isNonPersistent;
+
+    /** The deduplication id to remember; null for none. */
+    Fingerprint fingerprint;
+
     long physicalOffset;
     int entryBytes;
     int tagHash;
@@ -41,6 +49,8 @@ final class NewMessage {
     NewMessage set(int destination, boolean volatileOne, MessageRef message) {
         destinationId = destination;
         isVolatile = volatileOne;
+        isNonPersistent = !message.isPersistent();
+        fingerprint = null;
         priority = message.priority();
         tagHash = message.tagHash();
         keyHash = groupId.hash(message.buffer(), message.at());
@@ -71,6 +81,7 @@ final class NewMessage {
         destinationId = staged.destinationId();
         priority = staged.priority();
         isVolatile = staged.isVolatile();
+        fingerprint = staged.fingerprint();
         tagHash = staged.tagHash();
         keyHash = staged.keyHash();
         expirationMillis = staged.mayExpire() ? AT_ANY_TIME : NEVER;

@@ -1,7 +1,6 @@
 package org.larchmq.broker.state;
 
 import java.util.List;
-import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.FirstOffset;
 import org.larchmq.store.queue.ConsumeQueue;
 import org.larchmq.store.queue.ConsumeQueueStore;
@@ -113,12 +112,6 @@ final class Queues {
         append(directory.find(message.destinationId), message, queueOffset);
     }
 
-    /** Appends a row to each pattern that the message's entry names. */
-    void fanOut(NewMessage message, FanOut fanOut) {
-        for (FirstOffset offset : fanOut.offsets())
-            append(directory.find(offset.destinationId()), message, offset.queueOffset());
-    }
-
     void append(Destination destination, NewMessage message, long queueOffset) {
         if (destination == null) return; // deleted meanwhile, or a temporary one of an earlier process
         Lane lane = lane(destination, message.priority);
@@ -127,7 +120,7 @@ final class Queues {
         int flags = RowFlags.of(message.isVolatile, mayExpire, message.keyHash);
         long place = lane.logged().append(message.physicalOffset, message.entryBytes, message.tagHash, flags);
         if (mayExpire) expiring.note(lane, place, message.expirationMillis);
-        if (message.isVolatile || !destination.hasDurableSubscriptions()) lane.overflowed();
+        if (message.isVolatile || message.isNonPersistent || !destination.hasDurableSubscriptions()) lane.overflowed();
         retain(destination, message, place);
         arrivals.arrived(lane, place, message.physicalOffset, entryMillis);
         uncommitted.appended(lane);

@@ -1,14 +1,12 @@
 package org.larchmq.broker.state;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.ScheduleEntry;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
-import org.larchmq.broker.journal.ScheduleEntry.DelayDue;
 import org.larchmq.store.catalog.CatalogKey;
 import org.larchmq.store.queue.ContentPages;
 
@@ -29,6 +27,7 @@ public final class Schedule implements StatePart {
     private int orphans;
 
     private int nextToTidy;
+    private Runnable onAdded = () -> {};
 
     Schedule(Directory directory, Queues queues, ContentPages pages, Outcomes outcomes) {
         this.directory = directory;
@@ -156,26 +155,22 @@ public final class Schedule implements StatePart {
     /** The first messages that are due, at most so many, with the places that they take now. */
     public DueMessages due(long nowMillis, int limit) {
         DueMessages due = new DueMessages();
-        Map<Long, Long> next = new HashMap<>();
+        OffsetPlan next = new OffsetPlan(directory, queues);
         for (DelayedMessage message : delayed.due(nowMillis, limit)) {
             if (isOrphan(message)) {
                 takeOut(message);
                 continue;
             }
             due.add(dueIn(message.destinationId(), message, message.dueMillis(), next));
-            for (Destination pattern : directory.patternsMatching(message.destinationId()))
+            for (Destination pattern : next.patternsOf(message.destinationId()))
                 due.add(dueIn(pattern.id(), message, 0, next));
             if (due.size() >= limit) break;
         }
         return due;
     }
 
-    /** @param next the last offset that this entry has taken in each lane */
-    private DueMessages.Due dueIn(int destinationId, DelayedMessage message, long dueMillis, Map<Long, Long> next) {
-        long queueOffset = next.merge(
-                Queues.idOf(destinationId, message.priority()),
-                queues.nextPlace(destinationId, message.priority()),
-                (taken, end) -> taken + 1);
+    private static DueMessages.Due dueIn(int destinationId, DelayedMessage message, long dueMillis, OffsetPlan next) {
+        long queueOffset = next.next(destinationId, message.priority());
         return new DueMessages.Due(
                 destinationId,
                 message.priority(),
@@ -202,13 +197,12 @@ public final class Schedule implements StatePart {
 
     // ---- changes
 
-    void apply(long physicalOffset, ScheduleEntry entry) {
-        if (entry instanceof DelayDue due) apply(physicalOffset, due);
-        else if (entry instanceof DelayCancelled gone) apply(physicalOffset, gone);
-        else throw ShardState.noRule(entry);
+    /** @param listener told when a message is added, which may be due earlier than all others */
+    public void onAdded(Runnable listener) {
+        onAdded = listener;
     }
 
-    private void apply(long physicalOffset, DelayCancelled entry) {
+    void apply(long physicalOffset, DelayCancelled entry) {
         for (DelayCancelled.Cancelled gone : entry.messages()) {
             DelayedMessage message = delayed.find(gone.producerId(), gone.sequence(), gone.physicalOffset());
             if (message != null) takeOut(message);
@@ -216,17 +210,16 @@ public final class Schedule implements StatePart {
         }
     }
 
-    private void apply(long physicalOffset, DelayDue due) {
+    /** Removes the messages that the entry at this offset publishes. */
+    void remove(long physicalOffset, DueMessages due) {
         removeFirstOrphans();
-        for (DueMessages.Due message : due.due().messages()) {
+        for (DueMessages.Due message : due.messages()) {
             // not there when the log is read from a segment behind the message: then it is settled further on
             DelayedMessage waited = delayed.find(message.dueMillis(), message.physicalOffset());
             if (waited != null) delayed.remove(waited);
             if (message.wasDelayed()) cameDue.add(physicalOffset, message.producerId(), message.sequence());
             Destination destination = directory.find(message.destinationId());
-            if (destination == null) continue;
-            if (waited != null) destination.addDelayed(-1);
-            queues.append(NewMessage.of(message), message.queueOffset());
+            if (destination != null && waited != null) destination.addDelayed(-1);
         }
     }
 
@@ -235,6 +228,7 @@ public final class Schedule implements StatePart {
         if (destination == null) return; // a temporary one of an earlier process
         delayed.add(DelayedMessage.of(message));
         destination.addDelayed(1);
+        onAdded.run();
     }
 
     /** The entry of a message was copied to another place in the log. */

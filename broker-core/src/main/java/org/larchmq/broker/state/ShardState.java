@@ -56,6 +56,7 @@ public final class ShardState implements StateMachine {
     private final Outcomes outcomes = new Outcomes(this::keepsIdsInLog);
     private final DeduplicationWindows windows =
             new DeduplicationWindows(directory, openTransactions, this::keepsIdsInLog);
+    private final Publisher publisher;
     private final Messages messages;
     private final HalfMessages halves;
     private final Forwards forwards;
@@ -85,10 +86,11 @@ public final class ShardState implements StateMachine {
         this.schedule = new Schedule(directory, queues, store.contentPages(SCHEDULE_PAGES), outcomes);
         this.topology = new Topology(directory, queues, schedule);
         this.epochs = new Epochs(topology);
-        this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large, windows);
-        this.halves = new HalfMessages(messages, outcomes);
-        this.forwards = new Forwards(directory, topology, queues, cursors, large);
-        this.decisions = new Decisions(openTransactions, branches, messages, cursors, duplicates);
+        this.publisher = new Publisher(directory, queues, schedule, windows);
+        this.messages = new Messages(directory, queues, schedule, openTransactions, duplicates, large, publisher);
+        this.halves = new HalfMessages(publisher, outcomes);
+        this.forwards = new Forwards(directory, topology, publisher, cursors, large);
+        this.decisions = new Decisions(openTransactions, branches, publisher, cursors, duplicates);
         this.retentions = new Retentions(directory, topology, queues, large);
         this.inMemory = new MemoryMessages(queues, duplicates);
         this.parts = List.of(
@@ -124,7 +126,8 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof TopologyEntry change) apply(physicalOffset, change);
         else if (entry instanceof CrossShardEntry decision) crossShard.apply(decision);
         else if (entry instanceof PlacementEntry.PartitionsReleased release) released.apply(release);
-        else if (entry instanceof ScheduleEntry due) schedule.apply(physicalOffset, due);
+        else if (entry instanceof ScheduleEntry.DelayDue due) publisher.publish(due.due());
+        else if (entry instanceof ScheduleEntry.DelayCancelled cancelled) schedule.apply(physicalOffset, cancelled);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
         else if (entry instanceof SettingEntry setting) metadata.apply(setting);

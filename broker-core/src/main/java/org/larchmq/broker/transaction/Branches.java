@@ -269,7 +269,6 @@ public final class Branches {
         if (!branch.staged.isEmpty() || !branch.holdings.isEmpty())
             branch.holdings.commit(branch.staged.logId(room.numbers));
         open.forget(branch);
-        room.delayed.start();
         doneWhenCommitted(client, requestId);
     }
 

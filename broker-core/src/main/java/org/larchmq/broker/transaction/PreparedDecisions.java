@@ -54,7 +54,6 @@ final class PreparedDecisions {
         returns.settled(acknowledged);
         BranchHoldings held = soft.remove(branch.id());
         if (held != null) held.settleSoft();
-        room.delayed.start();
     }
 
     /** @param isHeuristic whether an administrator decides in place of the transaction manager */

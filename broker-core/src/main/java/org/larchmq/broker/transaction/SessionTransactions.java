@@ -21,7 +21,6 @@ import org.larchmq.broker.journal.LargeBody;
 import org.larchmq.broker.journal.TransactionEntry.TransactionNamed;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
 import org.larchmq.broker.journal.TransactionEntry.TransactionsFenced;
-import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -229,31 +228,8 @@ public final class SessionTransactions {
      */
     Answer.Refused firstWrong(int staged, Messages messages) {
         if (messages.count() == 0) return null;
-        Answer.Refused[] first = new Answer.Refused[1];
-        int[] index = {staged};
-        messages.forEach((number, message) -> {
-            if (first[0] != null) return;
-            first[0] = wrong(number, message);
-            if (first[0] == null) index[0]++;
-        });
-        return first[0] == null ? null : first[0].atIndex(index[0]);
-    }
-
-    private Answer.Refused wrong(int number, MessageRef message) {
-        if (number == SessionRoutes.STALE) return destinations.routes().staleRefusal();
-        Destination destination = destinations.find(number);
-        if (destination == null) {
-            return new Answer.Refused(
-                    ErrorCode.INVALID_DESTINATION,
-                    "its destination does not exist any more, or was not opened on this connection");
-        }
-        if (message.size() > room.admission.maxWholeMessageBytes()) {
-            return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, room.admission.tooLarge(message.size()));
-        }
-        if (room.admission.isScheduleFull(destination, message)) {
-            return new Answer.Refused(ErrorCode.LIMIT_REACHED, room.admission.scheduleFull());
-        }
-        return destinations.admit(destination, message);
+        return room.admission.admitAll(
+                destinations, messages, (refused, index) -> refused.atIndex(staged + index), destination -> null);
     }
 
     /** Whether the entry of a commit can hold what the transaction did. */
@@ -289,7 +265,6 @@ public final class SessionTransactions {
             Destination destination = state.destination(number);
             if (destination != null) room.writer.reserveDelivery(destination, message.priority());
         });
-        room.delayed.start();
     }
 
     /** Tells what became of a transaction. One that is not committed never will be. */

@@ -3,7 +3,6 @@ package org.larchmq.broker.transaction;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.journal.TransactionEntry.TransactionRolledBack;
-import org.larchmq.broker.schedule.DelayedDelivery;
 import org.larchmq.broker.send.Admission;
 import org.larchmq.broker.send.MessageWriter;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -17,7 +16,6 @@ public final class Transactions {
     final Foundation shard;
     final Admission admission;
     final MessageWriter writer;
-    final DelayedDelivery delayed;
     final OwedWork owed;
     final TransactionNumbers numbers;
     private final BrokerSettings.Limits limits;
@@ -29,13 +27,11 @@ public final class Transactions {
             BrokerSettings.Limits limits,
             Admission admission,
             MessageWriter writer,
-            DelayedDelivery delayed,
             OwedWork owed) {
         this.shard = shard;
         this.limits = limits;
         this.admission = admission;
         this.writer = writer;
-        this.delayed = delayed;
         this.owed = owed;
         this.numbers = new TransactionNumbers(shard.log(), shard.state());
         this.shares = StagedShares.recovered(limits, shard.state());

@@ -10,7 +10,9 @@ import org.larchmq.broker.journal.SettlementEntry.RetryLater;
 import org.larchmq.broker.journal.SettlementEntry.Returned;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.journal.ShardEntry.CleanlyStopped;
+import org.larchmq.broker.journal.StoredPayload;
 import org.larchmq.broker.state.Cursor;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.MemoryQueue;
@@ -21,6 +23,7 @@ import org.larchmq.broker.transaction.BranchPlaces;
 import org.larchmq.broker.transaction.Branches;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
+import org.larchmq.store.io.StoreError;
 import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.CommitLog;
 import org.larchmq.store.queue.Row;
@@ -184,7 +187,14 @@ public final class CleanStop {
                 offset = lane.inMemory().next(offset + 1)) {
             MemoryQueue.Message message = lane.inMemory().get(offset);
             if (overflow == null) {
-                overflow = new OverflowRows(journal, places, this::together, destination, lane, message.loggedBefore());
+                overflow = new OverflowRows(
+                        journal,
+                        places,
+                        row -> mayHaveIds(destination) && wasSentNonPersistent(row),
+                        this::together,
+                        destination,
+                        lane,
+                        message.loggedBefore());
             }
             if (!makeRoom()) {
                 lost++;
@@ -203,6 +213,22 @@ public final class CleanStop {
         }
         if (lane.logged().endOffset() > rowsBefore) moveRest(overflow);
         return lost;
+    }
+
+    /** Spares the shutdown from reading a backlog that cannot have deduplicated messages. A pattern holds those of other topics. */
+    private boolean mayHaveIds(Destination destination) {
+        DeduplicationWindows windows = state.deduplicationWindows();
+        return (destination.isPattern() ? windows.size() : windows.sizeOf(destination.id())) > 0;
+    }
+
+    private boolean wasSentNonPersistent(Row row) {
+        try {
+            StoredPayload stored = StoredPayload.of(log.read(row.physicalOffset(), row.sizeBytes()));
+            return stored.detour() == null && !stored.message().isPersistent();
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return false; // delivery and the scrub report corruption
+        }
     }
 
     /** Returns whether the log accepts messages. A stop cannot wait until deleted segments are freed in slices. */

@@ -1,6 +1,7 @@
 package org.larchmq.broker.upkeep;
 
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.larchmq.broker.journal.DueMessages;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.OffsetRanges;
@@ -20,10 +21,13 @@ import org.larchmq.store.queue.Row;
  * Non-persistent messages of one queue or topic that went through the log because memory was full, while older ones were
  * still in memory. At a stop in order the older ones come into the log behind them; so that the order stays (6.2.9), the
  * younger ones are given a place behind those. Only their rows move, the messages stay where they are in the log.
+ *
+ * <p>The same applies to non-persistent messages with a deduplication id, which are always logged. Their new rows stay durable.
  */
 final class OverflowRows {
     private final Journal journal;
     private final BranchPlaces places;
+    private final Predicate<Row> isDurableNonPersistent;
     private final Consumer<Runnable> together;
     private final Destination destination;
     private final Lane lane;
@@ -33,18 +37,21 @@ final class OverflowRows {
     private long next;
 
     /**
+     * @param isDurableNonPersistent tells whether a row that is not volatile holds a message that was sent as non-persistent
      * @param together       runs what must be written as a whole
      * @param oldestInMemory where the rows ended when the oldest message in memory came
      */
     OverflowRows(
             Journal journal,
             BranchPlaces places,
+            Predicate<Row> isDurableNonPersistent,
             Consumer<Runnable> together,
             Destination destination,
             Lane lane,
             long oldestInMemory) {
         this.journal = journal;
         this.places = places;
+        this.isDurableNonPersistent = isDurableNonPersistent;
         this.together = together;
         this.destination = destination;
         this.lane = lane;
@@ -59,7 +66,8 @@ final class OverflowRows {
             long offset = next;
             if (offset < oldestInMemory || offset < lane.volatileLostBelow()) continue;
             lane.logged().read(offset, row);
-            if (ShardState.isVolatile(row.flags())) together.accept(() -> move(offset));
+            if (ShardState.isVolatile(row.flags()) || isDurableNonPersistent.test(row))
+                together.accept(() -> move(offset));
         }
     }
 
@@ -72,14 +80,14 @@ final class OverflowRows {
         return first;
     }
 
-    /** Adds a volatile consume queue entry for a message that is already in the log, and returns its offset. */
-    static long appendAgain(Journal journal, Lane lane, Row row) {
+    /** Adds a consume queue entry for a message that is already in the log, and returns its offset. */
+    static long appendAgain(Journal journal, Lane lane, Row row, boolean isVolatile) {
         long place = lane.logged().endOffset();
         DueMessages again = new DueMessages();
         again.add(new DueMessages.Due(
                 lane.destination().id(),
                 lane.priority(),
-                true,
+                isVolatile,
                 place,
                 0,
                 row.physicalOffset(),
@@ -92,7 +100,12 @@ final class OverflowRows {
     }
 
     private void move(long offset) {
-        long place = appendAgain(journal, lane, row);
+        boolean wasRetained = lane.isRetained(offset);
+        long place = appendAgain(journal, lane, row, ShardState.isVolatile(row.flags()));
+        if (lane.isRetained(place)) { // a replay must have it as often as before
+            int retention = destination.retention().subscription().id();
+            Settled.appendTo(journal, retention, lane.priority(), OffsetRanges.of(wasRetained ? offset : place));
+        }
         for (Subscription subscription : destination.subscriptions()) {
             if (subscription.isDurable()) moveFor(subscription, offset, place);
         }

@@ -98,7 +98,7 @@ final class SubscriptionTransfer {
             store.accept(lane, lane.inMemory().get(offset));
         } else {
             lane.logged().read(offset, row);
-            OverflowRows.appendAgain(journal, lane, row);
+            OverflowRows.appendAgain(journal, lane, row, true);
         }
         carriers.forEach((subscription, carrier) -> {
             Cursor cursor = cursor(subscription, lane, inMemory);

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.shard.Draft;
 import org.larchmq.broker.shard.Worker;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Traffic;
@@ -37,6 +38,33 @@ class DefaultTimeToLiveTest extends RetainedOrders {
         assertThat(numbersIn("orders")).containsExactly(1, 4, 5);
         pass(40_000);
         assertThat(numbersIn("orders")).containsExactly(1, 4);
+    }
+
+    @Test
+    void reschedulingMovesADefaultExpirationButNotTheProducersOwn() {
+        set("expiry.timeToLive", "1min");
+        set("expiry.queue", "expired");
+        long start = clock.currentTimeMillis();
+        Draft later = message().dueAfter(600_000);
+        send(later, later, message().dueAfter(600_000).expiresAfter(660_000));
+        set("expiry.timeToLive", "1h");
+        relocateAll();
+        losePower();
+
+        admin("schedule move ID:7-1 " + (start + 300_000));
+        admin("schedule move ID:7-1 " + (start + 100_000));
+        admin("schedule move ID:7-2 " + (start + 900_000));
+        admin("schedule move ID:7-3 " + (start + 100_000));
+
+        pass(start + 140_000 - clock.currentTimeMillis());
+        assertThat(numbersIn("orders")).containsExactly(1, 3);
+        pass(40_000);
+        assertThat(numbersIn("expired")).containsExactly(1);
+        pass(760_000);
+        assertThat(numbersIn("orders")).containsExactly(2);
+        assertThat(numbersIn("expired")).containsExactly(1, 3);
+        pass(40_000);
+        assertThat(numbersIn("orders")).isEmpty();
     }
 
     @Test
