@@ -154,6 +154,11 @@
       <id>full-build</id>
       <activation><property><name>!distributionOnly</name></property></activation>
       <dependencies>
+        <dependency>
+          <groupId>org.larchmq</groupId><artifactId>larchmq-protocol-rocketmq</artifactId><version>${project.version}</version>
+          <type>test-jar</type><scope>test</scope>
+        </dependency>
+        <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
         <dependency>
           <groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope>

@@ -45,6 +45,7 @@ class DependencyTest {
                         "org.larchmq.protocol.amqp",
                         "org.larchmq.protocol.rocketmq..",
                         "org.larchmq.protocol.connection",
+                        "org.larchmq.protocol.message",
                         "org.larchmq.upgrade",
                         "org.larchmq.broker.access",
                         "org.larchmq.broker.administration",

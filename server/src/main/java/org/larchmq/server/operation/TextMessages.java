@@ -2,64 +2,45 @@ package org.larchmq.server.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.Map;
-import org.larchmq.message.ByteWriter;
-import org.larchmq.message.GroupId;
-import org.larchmq.message.MessageKeys;
+import java.util.Set;
+import org.larchmq.message.DeduplicationId;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
-import org.larchmq.message.Values;
+import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.server.monitor.AdminError;
 
-/** Encodes the persistent text messages that administrators send; see {@link MessageLayout}. */
+/** Encodes the persistent text messages that administrators send, by the same rules as those of clients. */
 final class TextMessages {
     private static final SecureRandom PRODUCER_IDS = new SecureRandom();
+
+    /** A user who types a number for one of these means its text. */
+    private static final Set<String> TEXT_PROPERTIES =
+            Set.of(ExtensionRules.GROUP_ID, ExtensionRules.TAG, ExtensionRules.KEYS, DeduplicationId.PROPERTY);
 
     private TextMessages() {}
 
     /** @throws AdminException BAD_REQUEST for a property that a JMS client could not set */
     static MessageRef encode(String text, Map<String, Object> properties, int priority) {
-        ByteWriter encoded = new ByteWriter(256).putShort(properties.size());
-        properties.forEach((name, value) -> Values.write(encoded.putShortString(name), checked(name, value)));
-        byte[] body = text.getBytes(UTF_8);
-        Object tag = properties.get(MessageLayout.TAG_PROPERTY);
-        ByteWriter out = new ByteWriter(256 + body.length)
-                .putByte(MessageLayout.CURRENT_VERSION)
-                .putByte(MessageLayout.BODY_TEXT);
-        out.putByte(MessageLayout.FLAG_PERSISTENT
-                        | (properties.containsKey(GroupId.PROPERTY) ? MessageLayout.FLAG_KEYED : 0))
-                .putByte(priority);
-        out.putLong(System.currentTimeMillis())
-                .putLong(0)
-                .putLong(0)
-                .putLong(PRODUCER_IDS.nextLong())
-                .putLong(1);
-        out.putInt(tag == null ? 0 : MessageLayout.tagHash(tag.toString()))
-                .putInt(1)
-                .putInt(encoded.size())
-                .putInt(body.length);
-        out.putByte(0).putBytes(encoded.toByteArray()).putBytes(body);
-        return new MessageRef(out.toByteBuffer(), 0, out.size());
+        MessageBuilder message = new MessageBuilder()
+                .bodyType(MessageLayout.BODY_TEXT)
+                .priority(priority)
+                .timestamp(System.currentTimeMillis());
+        try {
+            properties.forEach((name, value) -> message.property(name, checked(name, value)));
+            return message.encode(PRODUCER_IDS.nextLong(), 1, ByteBuffer.wrap(text.getBytes(UTF_8)));
+        } catch (ProtocolException e) {
+            throw AdminError.BAD_REQUEST.because(e.getMessage(), "correct the property and send the message again");
+        }
     }
 
     private static Object checked(String name, Object value) {
-        if (name.equals(GroupId.PROPERTY) || name.equals(MessageLayout.TAG_PROPERTY)) {
-            int bytes = value.toString().getBytes(UTF_8).length;
-            if (bytes > 0 && bytes <= GroupId.MOST_BYTES) return value.toString();
-            throw AdminError.BAD_REQUEST.because(
-                    "the property " + name + " has " + bytes + " bytes", "give 1 to " + GroupId.MOST_BYTES);
-        }
-        if (name.equals(MessageKeys.PROPERTY)) {
-            String[] keys = value.toString().strip().split("\\s+");
-            if (keys.length <= MessageKeys.MAX_WORDS
-                    && Arrays.stream(keys).allMatch(key -> key.getBytes(UTF_8).length <= GroupId.MOST_BYTES))
-                return value.toString();
-            throw AdminError.BAD_REQUEST.because(
-                    "the property " + name + " has too many keys, or one that is too long",
-                    "give up to " + MessageKeys.MAX_WORDS + " keys of up to " + GroupId.MOST_BYTES + " bytes");
-        }
+        if (TEXT_PROPERTIES.contains(name)) return value.toString();
+        if (name.equals(ExtensionRules.DELIVER_AT)) return value;
         if (name.startsWith("JMS") || !name.matches("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*")) {
             throw AdminError.BAD_REQUEST.because(
                     "'" + name + "' cannot be the name of a property",

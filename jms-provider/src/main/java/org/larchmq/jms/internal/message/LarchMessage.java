@@ -238,12 +238,12 @@ public class LarchMessage extends MessageHeaders {
     /** The earliest time of delivery that the message itself asks for, in milliseconds since 1970; 0 for none. */
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
-        String name = ExtensionProperties.DELIVER_AT;
+        return Math.max(
+                deliverAtMillis(ExtensionProperties.DELIVER_AT), deliverAtMillis(ExtensionProperties.ARTEMIS_DELIVER_AT));
+    }
+
+    private long deliverAtMillis(String name) throws JMSException {
         Object value = sentProperty(name);
-        if (value == null) {
-            name = ExtensionProperties.ARTEMIS_DELIVER_AT;
-            value = sentProperty(name);
-        }
         return value == null ? 0 : Math.max(1, ExtensionProperties.deliverAtMillis(name, value));
     }
 

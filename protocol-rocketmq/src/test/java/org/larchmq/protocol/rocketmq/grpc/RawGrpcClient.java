@@ -126,9 +126,14 @@ public final class RawGrpcClient {
         return message;
     }
 
+    public void send(String body, Map<String, String> properties) {
+        send(body, properties, new ProtoWriter());
+    }
+
     public void send(String body, Map<String, String> properties, ProtoWriter system) {
-        assertThat(status("SendMessage", new ProtoWriter().message(1, message(body, properties, system))))
-                .isEqualTo(20_000);
+        byte[] request = framed(new ProtoWriter().message(1, message(body, properties, system)));
+        ProtoMessage status = call("SendMessage", request).get(0).message(1);
+        assertThat(status.number(1)).as("%s", status.string(2)).isEqualTo(20_000);
     }
 
     ProtoWriter receiveRequest(String attemptId) {

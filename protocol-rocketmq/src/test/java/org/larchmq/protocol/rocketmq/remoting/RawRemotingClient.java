@@ -23,6 +23,7 @@ public final class RawRemotingClient {
 
     final Socket socket;
     private final String topic;
+    private byte[] lastResponse = {};
 
     public RawRemotingClient(Socket socket, String topic) {
         this.socket = socket;
@@ -53,6 +54,7 @@ public final class RawRemotingClient {
                 byte[] frame = new byte[4 + in.readInt()];
                 in.readFully(frame, 4, frame.length - 4);
                 Command response = Command.decode(ByteBuffer.wrap(frame));
+                lastResponse = frame;
                 if ((response.flag() & Command.RESPONSE) != 0) return response;
             }
         } catch (IOException e) {
@@ -66,6 +68,7 @@ public final class RawRemotingClient {
                                 Map.of("properties", RemotingMessages.formatProperties(properties)),
                                 body.getBytes(UTF_8))
                         .code())
+                .as(() -> new String(lastResponse, UTF_8))
                 .isZero();
     }
 

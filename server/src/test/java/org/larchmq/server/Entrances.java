@@ -1,0 +1,151 @@
+package org.larchmq.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.larchmq.jms.LarchConnectionFactory;
+import org.larchmq.jms.LarchXAConnectionFactory;
+import org.larchmq.jms.extension.Decision;
+import org.larchmq.jms.extension.HalfMessage;
+import org.larchmq.jms.extension.LarchExtensions;
+import org.larchmq.jms.extension.LocalTransactionListener;
+import org.larchmq.jms.extension.Outgoing;
+import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
+import org.larchmq.protocol.rocketmq.remoting.RawRemotingClient;
+
+/** Sends a persistent message to a queue in each of the ways that a broker offers. A refusal is thrown with its reason. */
+final class Entrances implements AutoCloseable {
+    enum Entrance {
+        PLAIN,
+        TRANSACTION,
+        XA,
+        BATCH,
+        HALF_MESSAGE,
+        AMQP,
+        AMQP_TRANSACTION,
+        ROCKETMQ_REMOTING,
+        ROCKETMQ_GRPC,
+        MESSAGE_SEND
+    }
+
+    private record Branch(byte[] getGlobalTransactionId, byte[] getBranchQualifier, int getFormatId) implements Xid {}
+
+    private static final LocalTransactionListener COMMITTED = new LocalTransactionListener() {
+        @Override
+        public Decision execute(HalfMessage half, Object argument) {
+            return Decision.COMMIT;
+        }
+
+        @Override
+        public Decision check(HalfMessage half) {
+            return Decision.COMMIT;
+        }
+    };
+
+    private final AdministeredBroker broker;
+    private final Connection jms;
+    private final XAConnection xa;
+    private final Connection amqp;
+    private int sends;
+
+    Entrances(AdministeredBroker broker) throws JMSException {
+        this.broker = broker;
+        jms = factory().createConnection();
+        xa = new LarchXAConnectionFactory("tcp://127.0.0.1:" + broker.port()).createXAConnection();
+        amqp = new JmsConnectionFactory("amqp://127.0.0.1:" + broker.protocolPort("amqp.port")).createConnection();
+    }
+
+    LarchConnectionFactory factory() {
+        return new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port());
+    }
+
+    void send(Entrance entrance, String queue, String body, Map<String, String> properties) throws Exception {
+        sends++;
+        switch (entrance) {
+            case PLAIN -> send(jms, false, queue, body, properties);
+            case TRANSACTION -> send(jms, true, queue, body, properties);
+            case XA -> sendInBranch(queue, body, properties);
+            case BATCH, HALF_MESSAGE -> sendByExtension(entrance, queue, body, properties);
+            case AMQP -> send(amqp, false, queue, body, properties);
+            case AMQP_TRANSACTION -> send(amqp, true, queue, body, properties);
+            case ROCKETMQ_REMOTING -> {
+                try (Socket socket = connect("rocketmq.port")) {
+                    new RawRemotingClient(socket, "%QUEUE%" + queue).send(body, properties);
+                }
+            }
+            case ROCKETMQ_GRPC -> {
+                try (Socket socket = connect("rocketmq.grpcPort")) {
+                    new RawGrpcClient(socket, "%QUEUE%" + queue).send(body, properties);
+                }
+            }
+            case MESSAGE_SEND -> broker.call("message send", "destination", queue, "text", body, "properties", properties);
+        }
+    }
+
+    private static void send(
+            Connection connection, boolean isTransacted, String queue, String body, Map<String, String> properties)
+            throws JMSException {
+        try (Session session =
+                connection.createSession(isTransacted ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE)) {
+            session.createProducer(session.createQueue(queue)).send(message(session, body, properties));
+            if (isTransacted) session.commit();
+        }
+    }
+
+    private void sendInBranch(String queue, String body, Map<String, String> properties) throws Exception {
+        try (XASession session = xa.createXASession()) {
+            Message message = message(session, body, properties);
+            Xid branch = new Branch(("send" + sends).getBytes(UTF_8), new byte[1], 1);
+            XAResource resource = session.getXAResource();
+            resource.start(branch, XAResource.TMNOFLAGS);
+            session.createProducer(session.createQueue(queue)).send(message);
+            resource.end(branch, XAResource.TMSUCCESS);
+            resource.prepare(branch);
+            resource.commit(branch, false);
+        }
+    }
+
+    private void sendByExtension(Entrance entrance, String queue, String body, Map<String, String> properties)
+            throws JMSException {
+        try (Session session = jms.createSession()) {
+            var messages = List.of(new Outgoing(session.createQueue(queue), message(session, body, properties)));
+            if (entrance == Entrance.BATCH) LarchExtensions.of(session).send(messages);
+            else
+                LarchExtensions.of(session)
+                        .transactional("entrances", COMMITTED)
+                        .prepare(messages)
+                        .commit();
+        }
+    }
+
+    private static Message message(Session session, String body, Map<String, String> properties) throws JMSException {
+        Message message = session.createTextMessage(body);
+        for (var property : properties.entrySet()) message.setStringProperty(property.getKey(), property.getValue());
+        return message;
+    }
+
+    private Socket connect(String setting) throws IOException {
+        Socket socket = new Socket("127.0.0.1", broker.protocolPort(setting));
+        socket.setSoTimeout(60_000);
+        return socket;
+    }
+
+    @Override
+    public void close() throws JMSException {
+        amqp.close();
+        xa.close();
+        jms.close();
+    }
+}

@@ -1,0 +1,172 @@
+package org.larchmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.larchmq.jms.extension.LarchExtensions;
+import org.larchmq.jms.extension.Schedule;
+import org.larchmq.server.Entrances.Entrance;
+
+/** A rule about messages gives the same result, however the message enters the broker. */
+class MessageRulesTest {
+    private static final long MINUTE = 60_000;
+    private static final long DAY = 86_400_000;
+
+    private static AdministeredBroker broker;
+    private static Entrances entrances;
+    private static JMSContext context;
+    private static int queues;
+
+    private String name;
+    private Queue queue;
+
+    @ParameterizedTest
+    @EnumSource
+    @Retention(RetentionPolicy.RUNTIME)
+    private @interface ForEveryEntrance {}
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = new AdministeredBroker(
+                        directory, "amqp.port=0", "rocketmq.port=0", "rocketmq.grpcPort=0", "limits.maxMessage=64KiB")
+                .start();
+        entrances = new Entrances(broker);
+        context = entrances.factory().createContext();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        context.close();
+        entrances.close();
+        broker.close();
+    }
+
+    @BeforeEach
+    void createQueue() throws IOException {
+        name = "rules" + ++queues;
+        queue = context.createQueue(name);
+        broker.call("destination create", "destination", name);
+    }
+
+    @ForEveryEntrance
+    void theLatestSchedulingPropertyApplies(Entrance entrance) throws Exception {
+        long tomorrow = System.currentTimeMillis() + DAY;
+        send(entrance, Map.of("JMS_LARCH_DELIVER_AT", "" + tomorrow));
+        send(entrance, Map.of("_AMQ_SCHED_DELIVERY", "" + (tomorrow + 1)));
+        send(entrance, Map.of("JMS_LARCH_DELIVER_AT", "" + tomorrow, "_AMQ_SCHED_DELIVERY", "" + (tomorrow + 2)));
+
+        assertThat(scheduled())
+                .extracting(message -> message.due().toEpochMilli() - tomorrow)
+                .containsExactly(0L, 1L, 2L);
+        assertThat(broker.unsettled(name)).isZero();
+    }
+
+    @ForEveryEntrance
+    void aScheduleThatCannotBeKeptIsRefused(Entrance entrance) throws Exception {
+        assertThatThrownBy(() -> send(entrance, Map.of("AMQ_SCHEDULED_CRON", "0 * * * *")))
+                .hasStackTraceContaining("AMQ_SCHEDULED_CRON is not supported");
+        assertThatThrownBy(() -> send(entrance, Map.of("JMS_LARCH_DELIVER_AT", "tomorrow")))
+                .hasStackTraceContaining("JMS_LARCH_DELIVER_AT is 'tomorrow'");
+
+        assertThat(broker.unsettled(name)).isZero();
+    }
+
+    @ForEveryEntrance
+    void theDefaultTimeToLiveCountsFromTheDeliveryTime(Entrance entrance) throws Exception {
+        set("expiry.timeToLive", "10min");
+        long before = System.currentTimeMillis();
+        send(entrance, Map.of());
+        send(entrance, Map.of("JMS_LARCH_DELIVER_AT", "" + (before + DAY)));
+        assertThat(schedule().move(scheduled().get(0).messageId(), Instant.now()))
+                .isEqualTo(Schedule.Answer.MOVED);
+        long after = System.currentTimeMillis();
+
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            for (int i = 0; i < 2; i++)
+                assertThat(receive(consumer).getJMSExpiration() - 10 * MINUTE).isBetween(before, after);
+        }
+    }
+
+    @ForEveryEntrance
+    void aDuplicateIsConfirmedAndDropped(Entrance entrance) throws Exception {
+        send(entrance, Map.of("JMS_LARCH_DEDUP_ID", "first"));
+        send(entrance, Map.of("_AMQ_DUPL_ID", "first"));
+        send(Entrance.PLAIN, Map.of("JMS_LARCH_DEDUP_ID", "first"));
+        assertThat(broker.unsettled(name)).isOne();
+
+        send(entrance, Map.of("JMS_LARCH_DEDUP_ID", "second"));
+        assertThat(broker.unsettled(name)).isEqualTo(2);
+    }
+
+    @ForEveryEntrance
+    void aFullDestinationRefuses(Entrance entrance) throws Exception {
+        set("limit.messages", "1");
+        send(entrance, Map.of());
+
+        assertThatThrownBy(() -> send(entrance, Map.of())).hasStackTraceContaining("limit.messages");
+        assertThat(broker.unsettled(name)).isOne();
+    }
+
+    @ForEveryEntrance
+    void aMessageThatIsTooLargeIsRefused(Entrance entrance) throws Exception {
+        assertThatThrownBy(() -> entrances.send(entrance, name, "x".repeat(70_000), Map.of()))
+                .hasStackTraceContaining("limits.maxMessage");
+
+        assertThat(broker.unsettled(name)).isZero();
+    }
+
+    @ForEveryEntrance
+    void aConsumedMessageIsRetained(Entrance entrance) throws Exception {
+        set("retention.time", "1h");
+        send(entrance, Map.of("order", "4711"));
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            receive(consumer);
+        }
+
+        assertThat(broker.items("message browse", "queue", name, "retained", true, "selector", "order = '4711'"))
+                .hasSize(1);
+    }
+
+    private void send(Entrance entrance, Map<String, String> properties) throws Exception {
+        entrances.send(entrance, name, "body", properties);
+    }
+
+    private void set(String setting, String value) {
+        assertThat(broker.larchmq("destination", "set", "queue://" + name, setting, value)
+                        .exitCode())
+                .isZero();
+    }
+
+    private static Schedule schedule() {
+        return LarchExtensions.of(context).schedule();
+    }
+
+    private List<Schedule.Waiting> scheduled() {
+        return schedule()
+                .list(new Schedule.Filter("queue://" + name, null, null), "")
+                .messages();
+    }
+
+    private static Message receive(JMSConsumer consumer) {
+        Message message = consumer.receive(30_000);
+        assertThat(message).isNotNull();
+        return message;
+    }
+}
