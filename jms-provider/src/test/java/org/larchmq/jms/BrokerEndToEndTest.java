@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -330,6 +331,27 @@ class BrokerEndToEndTest {
             assertThat(text(rest.receive(10_000))).isEqualTo("p" + priority);
         }
         assertThatThrownBy(() -> session.createConsumer(queue, "n = = 3")).isInstanceOf(InvalidSelectorException.class);
+    }
+
+    @Test
+    void aSelectorLargerThanAFrameIsRefusedAndTheConnectionStaysOpen() throws Exception {
+        String selector = "a = '" + "x".repeat(5 << 20) + "'";
+        try (Connection own = factory("").createConnection()) {
+            Session session = own.createSession();
+            Queue queue = session.createQueue("q");
+            List<ThrowingCallable> requests = List.of(
+                    () -> session.createConsumer(queue, selector),
+                    () -> session.createBrowser(queue, selector),
+                    () -> session.createSharedDurableConsumer(session.createTopic("t"), "s", selector));
+
+            for (ThrowingCallable request : requests) {
+                assertThatThrownBy(request)
+                        .isInstanceOf(InvalidSelectorException.class)
+                        .hasMessageContaining("32768 bytes");
+            }
+            assertThat(session.createBrowser(queue).getEnumeration().hasMoreElements())
+                    .isFalse();
+        }
     }
 
     @Test

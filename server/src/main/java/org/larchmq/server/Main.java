@@ -1,9 +1,11 @@
 package org.larchmq.server;
 
+import java.io.ObjectInputFilter;
 import java.util.Locale;
 import java.util.Optional;
 import org.larchmq.server.cli.ExitCodes;
 import org.larchmq.server.cli.LarchCommand;
+import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.output.LogAppender;
 import org.larchmq.server.process.MissingJar;
 
@@ -14,6 +16,7 @@ public final class Main {
     public static void main(String[] arguments) {
         // what scripts read and operators search for has the same digits everywhere
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+        if (arguments.length > 0 && arguments[0].equals("sql")) forbidDeserialization();
         int exitCode;
         try {
             var commandLine = LarchCommand.commandLine(arguments);
@@ -25,12 +28,16 @@ public final class Main {
         System.exit(exitCode);
     }
 
+    /** A query runs a database over what senders have written. A filter that the user has configured cannot be replaced. */
+    private static void forbidDeserialization() {
+        if (ObjectInputFilter.Config.getSerialFilter() == null)
+            ObjectInputFilter.Config.setSerialFilter(object -> ObjectInputFilter.Status.REJECTED);
+    }
+
     /** Returns the exit code. */
     private static int report(Error failure) {
         Optional<String> missing = MissingJar.explain(failure);
-        String remedy = failure instanceof OutOfMemoryError
-                ? ". Remedy: raise -Xmx, in LARCHMQ_JAVA_OPTS for a broker and in JDK_JAVA_OPTIONS for other commands"
-                : "";
+        String remedy = failure instanceof OutOfMemoryError ? ". Remedy: " + InputLimits.RAISE_HEAP : "";
         System.err.println("larchmq: " + missing.orElse("unexpected " + failure + remedy));
         try {
             LogAppender.closeLog();

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes text that users write: UTF-8, or UTF-16 with a byte-order mark as Windows PowerShell writes it. The mark is
@@ -19,19 +20,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class TextFiles {
-    private static final int MAX_FILE_BYTES = 64 << 20;
+    private static final int MAX_PASSWORD_FILE_BYTES = 1 << 20;
     private static final char BYTE_ORDER_MARK = 0xFEFF;
 
     private TextFiles() {}
 
-    /** Reads a whole file. */
-    public static String read(Path file) throws IOException {
-        return decode(bytes(file));
+    /** Reads a whole file, unless it exceeds a limit. */
+    public static String read(Path file, int maxBytes) throws IOException {
+        return decode(bytes(file, maxBytes));
     }
 
     /** Like {@link #read}, but rejects UTF-16. For password files, whose raw bytes other tools such as OpenSSL use. */
     public static String readUtf8(Path file) throws IOException {
-        return decode(bytes(file), StandardCharsets.UTF_8);
+        return decode(bytes(file, MAX_PASSWORD_FILE_BYTES), StandardCharsets.UTF_8);
     }
 
     /** Decodes the contents of a file. */
@@ -58,14 +59,36 @@ public final class TextFiles {
         return reader;
     }
 
+    /**
+     * Like {@link BufferedReader#readLine}, but stops reading a line that exceeds a limit. It blocks after a carriage return
+     * until the next character is available.
+     *
+     * @throws IOException naming the limit
+     */
+    public static @Nullable String readLine(BufferedReader reader, int maxChars) throws IOException {
+        StringBuilder line = new StringBuilder();
+        int next = reader.read();
+        if (next < 0) return null;
+        for (; next >= 0 && next != '\n' && next != '\r'; next = reader.read()) {
+            if (line.length() == maxChars)
+                throw new IOException("a line is longer than the limit of " + maxChars + " characters");
+            line.append((char) next);
+        }
+        if (next == '\r') {
+            reader.mark(1);
+            if (reader.read() != '\n') reader.reset();
+        }
+        return line.toString();
+    }
+
     private static Charset charset(int firstTwoBytes) {
         return firstTwoBytes == 0xFEFF || firstTwoBytes == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
-    private static byte[] bytes(Path file) throws IOException {
+    private static byte[] bytes(Path file, int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-            if (bytes.length > MAX_FILE_BYTES) throw new IOException("it is larger than " + Units.size(MAX_FILE_BYTES));
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) throw new IOException("it is larger than the limit of " + Units.size(maxBytes));
             return bytes;
         }
     }

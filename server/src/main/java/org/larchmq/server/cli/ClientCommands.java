@@ -26,6 +26,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.TextFiles;
+import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 import picocli.CommandLine.Command;
@@ -144,12 +145,19 @@ final class ClientCommands {
                     for (; sent < texts.size(); sent++) producer.send(destination, texts.get((int) sent));
                 } else {
                     BufferedReader lines = TextFiles.reader(System.in);
-                    for (String line; (line = lines.readLine()) != null; sent++) producer.send(destination, line);
+                    for (String line; (line = TextFiles.readLine(lines, InputLimits.MAX_LINE_BYTES)) != null; sent++)
+                        producer.send(destination, line);
                 }
             } catch (CharacterCodingException e) {
                 throw new CommandException(
                         ExitCodes.USAGE,
                         "standard input is not UTF-8 text. Remedy: convert it, and send from line " + (sent + 1),
+                        e);
+            } catch (IOException e) {
+                throw new CommandException(
+                        ExitCodes.USAGE,
+                        "cannot read line " + (sent + 1) + " of standard input: " + e.getMessage()
+                                + ". Remedy: split it, or " + InputLimits.RAISE_HEAP,
                         e);
             } finally {
                 spec.commandLine().getOut().println("Sent " + Words.count(sent, "message"));

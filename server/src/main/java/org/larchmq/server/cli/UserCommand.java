@@ -163,7 +163,7 @@ final class UserCommand extends GroupCommand {
 
     private static String readLine() throws IOException {
         try {
-            String line = TextFiles.reader(System.in).readLine();
+            String line = TextFiles.readLine(TextFiles.reader(System.in), 64 << 10);
             return line == null ? "" : line;
         } catch (CharacterCodingException e) {
             throw new CommandException(ExitCodes.USAGE, "the password on standard input is not UTF-8 text", e);

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.config.Configuration.Rule;
-import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.larchmq.server.json.InputLimits;
+import org.larchmq.server.json.Yaml;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -39,6 +40,8 @@ final class ConfigFile {
     /** The section whose names are patterns of destinations, each with settings of its own. */
     private static final String RULES = "destinations.rules";
 
+    private static final int MAX_BYTES = 8 << 20;
+
     private final Path file;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final List<Rule> rules = new ArrayList<>();
@@ -51,7 +54,8 @@ final class ConfigFile {
     static Contents read(Path file) {
         ConfigFile reading = new ConfigFile(file);
         try {
-            Optional<Node> root = new Compose(LoadSettings.builder().build()).composeString(TextFiles.read(file));
+            String text = TextFiles.read(file, MAX_BYTES);
+            Optional<Node> root = new Compose(Yaml.checkLimits(text).build()).composeString(text);
             if (root.isPresent() && !isNothing(root.get())) reading.section("", root.get());
         } catch (NoSuchFileException e) {
             throw new ConfigException("the configuration file " + file + " does not exist");
@@ -59,6 +63,8 @@ final class ConfigFile {
             throw new ConfigException("the configuration file " + file + " is not UTF-8 text");
         } catch (IOException e) {
             throw new ConfigException("the configuration file " + file + " cannot be read: " + e.getMessage());
+        } catch (InputLimits.ExceededException e) {
+            throw new ConfigException(file + ": " + e.getMessage());
         } catch (MarkedYamlEngineException e) {
             throw new ConfigException(reading.at(e.getProblemMark()) + ": not valid YAML: " + e.getProblem());
         } catch (YamlEngineException e) {

@@ -12,8 +12,10 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.UrlEncoded;
 import org.larchmq.broker.access.Caller;
+import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 
 /** Reads the parts of an HTTP request. Each method throws an {@link AdminException} for what is malformed. */
 record Asked(Request request) {
@@ -79,6 +81,8 @@ record Asked(Request request) {
                     "the body has more than " + mostBytes + " bytes", "send large messages with a JMS client");
         try {
             return body.length == 0 ? Map.of() : Json.readObject(body);
+        } catch (InputLimits.ExceededException e) {
+            throw AdminException.of(e);
         } catch (IllegalArgumentException e) {
             throw AdminError.BAD_REQUEST.because(
                     "the body is not a JSON object: " + e.getMessage(),

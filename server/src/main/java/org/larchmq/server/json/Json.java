@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.larchmq.server.json.InputLimits.ExceededException;
 import tools.jackson.core.*;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.DefaultIndenter;
@@ -25,10 +27,15 @@ import tools.jackson.core.util.Separators;
 
 /** Converts between JSON and trees of {@link Map}, {@link List}, strings, numbers and booleans. Records are written as objects. */
 public final class Json {
+    private static final int MAX_NUMBER_CHARS = 100;
+    private static final int MAX_NAME_BYTES = 65_535;
+
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(32)
-                    .maxNumberLength(100)
+                    .maxNestingDepth(InputLimits.MAX_DEPTH)
+                    .maxTokenCount(InputLimits.MAX_JSON_TOKENS)
+                    .maxNumberLength(MAX_NUMBER_CHARS)
+                    .maxNameLength(MAX_NAME_BYTES)
                     .maxStringLength(Integer.MAX_VALUE) // callers bound their input
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -45,22 +52,44 @@ public final class Json {
 
     private Json() {}
 
-    /** @throws IllegalArgumentException when the bytes are not exactly one JSON object */
+    /** @throws IllegalArgumentException when the bytes are not exactly one JSON object within the {@link InputLimits} */
     public static Map<String, Object> readObject(byte[] bytes) {
         try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), bytes)) {
             if (in.nextToken() != JsonToken.START_OBJECT)
                 throw new IllegalArgumentException("it does not begin with {");
-            Map<String, Object> object = object(read(in));
+            Map<String, Object> object = readWithinLimits(in);
             if (in.nextToken() != null) throw new IllegalArgumentException("something follows the closing }");
             return object;
         } catch (JacksonException e) {
             TokenStreamLocation at = e.getLocation();
             throw new IllegalArgumentException(
                     at == null || at.getLineNr() < 1
-                            ? "it is malformed or too deeply nested"
+                            ? "it is malformed"
                             : "it is malformed at line " + at.getLineNr() + ", column " + at.getColumnNr(),
                     e);
         }
+    }
+
+    private static Map<String, Object> readWithinLimits(JsonParser in) {
+        try {
+            return object(read(in));
+        } catch (StreamConstraintsException e) {
+            if (in.streamReadContext().getNestingDepth() > InputLimits.MAX_DEPTH)
+                throw new ExceededException("the JSON is nested too deeply: the limit is " + InputLimits.MAX_DEPTH);
+            if (in.currentTokenCount() > InputLimits.MAX_JSON_TOKENS) {
+                throw new ExceededException("the JSON has more than " + InputLimits.MAX_JSON_TOKENS
+                        + " names, values and brackets, the limit for this heap; " + InputLimits.RAISE_HEAP);
+            }
+            throw new ExceededException("the JSON has a number of more than " + MAX_NUMBER_CHARS
+                    + " digits, or a name of more than " + MAX_NAME_BYTES + " bytes");
+        }
+    }
+
+    private static ExceededException doesNotFit(JsonParser in, String type) {
+        String name = in.currentName();
+        return new ExceededException("the number " + in.getString()
+                + (name == null ? "" : " of '" + name.substring(0, Math.min(60, name.length())) + "'")
+                + " does not fit a " + type + "; correct it, or quote it as a string");
     }
 
     private static Object read(JsonParser in) {
@@ -78,8 +107,14 @@ public final class Json {
                 while (in.nextToken() != JsonToken.END_ARRAY) array.add(read(in));
                 yield array;
             }
-            case VALUE_NUMBER_INT -> in.getLongValue();
-            case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
+            case VALUE_NUMBER_INT -> {
+                if (in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) throw doesNotFit(in, "long");
+                yield in.getLongValue();
+            }
+            case VALUE_NUMBER_FLOAT -> {
+                if (!Double.isFinite(in.getDoubleValue())) throw doesNotFit(in, "double");
+                yield in.getDoubleValue();
+            }
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
             case VALUE_NULL -> null;
             default -> in.getString();

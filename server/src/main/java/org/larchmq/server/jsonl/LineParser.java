@@ -20,6 +20,7 @@ import org.larchmq.message.Trail;
 import org.larchmq.message.Units;
 import org.larchmq.message.Utf8;
 import org.larchmq.message.Values;
+import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminException;
@@ -59,6 +60,8 @@ public final class LineParser {
     public static Map<String, Object> readObject(byte[] line) {
         try {
             return Json.readObject(line);
+        } catch (InputLimits.ExceededException e) {
+            throw e;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "not a JSON object in UTF-8: "

@@ -38,6 +38,9 @@ public record AdminClient(String url, TlsFiles tls, String token) {
     private static final int CONNECT_MILLIS = 4_000;
     private static final int ANSWER_MILLIS = 35_000;
     private static final int LOGOUT_MILLIS = 2_000;
+    /** Leaves room for the other headers within what the broker reads. */
+    private static final int MAX_QUERY_CHARS = 15_500;
+
     private static final int MOST_ANSWER_BYTES = 64 << 20;
 
     /** A client of the broker that runs on a data directory, as the owner of that directory. */
@@ -111,7 +114,10 @@ public record AdminClient(String url, TlsFiles tls, String token) {
     private static String query(Map<String, ?> arguments) {
         StringJoiner query = new StringJoiner("&", "?", "");
         arguments.forEach((name, value) -> query.add(name + "=" + URLEncoder.encode(value.toString(), UTF_8)));
-        return query.toString();
+        if (query.length() <= MAX_QUERY_CHARS) return query.toString();
+        throw AdminError.BAD_REQUEST.because(
+                "the arguments exceed the limit of " + MAX_QUERY_CHARS + " characters in a URL",
+                "shorten the selector or search text");
     }
 
     private HttpURLConnection open(String path, int waitMillis) throws IOException, TlsException {

@@ -16,10 +16,10 @@ import org.larchmq.broker.access.User;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.message.TextValues;
 import org.larchmq.scram.ScramVerifier;
+import org.larchmq.server.json.Yaml;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -32,7 +32,6 @@ final class RulesYaml {
     /** How a password hash of earlier releases begins. */
     static final String OLD_HASH = "pbkdf2-sha256$";
 
-    private static final int MAX_CHARACTERS = 64 << 20;
     private static final String HEADING = """
             # LarchMQ users, roles and permissions, kept with `larchmq user`, `larchmq role` and `larchmq permission`.
             # Keep it private: whoever can read it can try passwords and use the access keys.
@@ -67,8 +66,7 @@ final class RulesYaml {
 
     private static Object load(String text) {
         try {
-            return new Load(LoadSettings.builder()
-                            .setCodePointLimit(MAX_CHARACTERS)
+            return new Load(Yaml.checkLimits(text)
                             .setMaxAliasesForCollections(0)
                             .setSchema(new TextSchema())
                             .build())

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.larchmq.broker.access.AccessRules;
 import org.larchmq.broker.access.RuleStore;
 import org.larchmq.message.TextFiles;
+import org.larchmq.server.json.InputLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +88,7 @@ public final class UsersFile implements RuleStore {
 
     private AccessRules read() {
         try {
-            String text = TextFiles.read(file);
+            String text = TextFiles.read(file, InputLimits.MAX_YAML_BYTES);
             hasOldHashes = text.contains(RulesYaml.OLD_HASH);
             return RulesYaml.parse(text);
         } catch (CharacterCodingException e) {

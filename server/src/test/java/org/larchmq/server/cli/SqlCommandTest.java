@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +82,8 @@ class SqlCommandTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             SELECT COUNT(*) FROM MESSAGES | 1213
             SELECT COUNT(*) FROM messages WHERE consumed | 1
+            SELECT 'JAVA_OBJECT' AS other | "JAVA_OBJECT"
+            SELECT CAST(JSON_VALUE('{"n":1234567890123456.78,"id":18000000000000000000}', '$.n') AS DECIMAL(20, 2)) | 1234567890123456.78
             SELECT COUNT(*) FROM messages WHERE destination IN ('queue://notes', 'queue://DLQ', 'queue://DLQ', NULL) | 6
             SELECT COUNT(*) FROM messages WHERE destination = 'queue://notes' OR tag = 'open' | 6
             SELECT COUNT(*) FROM messages WHERE destination <> 'queue://bulk' | 13
@@ -125,6 +128,10 @@ class SqlCommandTest {
             SELECT FILE_WRITE('x', 'DIR/written') | Admin rights
             SELECT * FROM orders | the only table is 'messages'
             SELECT region FROM messages | JSON_VALUE(properties
+            SELECT JSON_VALUE(body, '$.items[*]') FROM messages | not a path to one JSON value
+            SELECT CAST(X'aced0005740000' AS JAVA_OBJECT) | never deserialized
+            SELECT ARRAY[CAST(body AS VARBINARY)::OTHER] FROM messages | never deserialized
+            SELECT COUNT(*) FROM (SELECT CONVERT(CAST(body AS VARBINARY), OBJECT) o FROM messages) | never deserialized
             """)
     void rejects(String query, String reason) {
         Ran ran = broker.larchmq("sql", query.replace("DIR", data.toString()));
@@ -132,6 +139,34 @@ class SqlCommandTest {
         assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
         assertThat(ran.err()).contains(reason);
         assertThat(data.resolve("written")).doesNotExist();
+    }
+
+    @Test
+    void queriesAreAnsweredUpToTheLimitsAndRefusedBeyond() {
+        assertThat(sql("csv", nestedSubqueries(8))).endsWith("1\r\n");
+        assertThat(sql("csv", "SELECT " + "(".repeat(64) + "'((' /* ( */" + ")".repeat(64)))
+                .endsWith("\"((\"\r\n");
+
+        Map.of(
+                        nestedSubqueries(9),
+                        "8 levels of subqueries",
+                        "SELECT " + "(".repeat(65) + "1" + ")".repeat(65),
+                        "64 levels of parentheses",
+                        "SELECT " + "NOT ".repeat(24_000) + "TRUE",
+                        "nested too deeply",
+                        "SELECT " + "1+".repeat(49_000) + "1",
+                        "nested too deeply",
+                        "SELECT '" + "x".repeat(100_000) + "'",
+                        "the limit is 100000")
+                .forEach((query, limit) -> {
+                    Ran ran = broker.larchmq("sql", query);
+                    assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
+                    assertThat(ran.err()).contains(limit);
+                });
+    }
+
+    private static String nestedSubqueries(int levels) {
+        return "SELECT * FROM (".repeat(levels) + "SELECT 1 a" + ") t".repeat(levels);
     }
 
     @Test

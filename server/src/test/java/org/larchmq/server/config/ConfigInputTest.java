@@ -55,6 +55,16 @@ class ConfigInputTest {
     }
 
     @Test
+    void deepAndLargeFilesAreRefusedWithTheLimit() {
+        for (String deep : List.of("a: " + "[".repeat(9_000), "a: " + "{a: ".repeat(9_000), "- ".repeat(9_000))) {
+            assertThatThrownBy(() -> load("# first\n" + deep))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContainingAll("larchmq.yaml", "line 2 is nested too deeply", "32");
+        }
+        assertThatThrownBy(() -> load("#".repeat(9 << 20))).hasMessageContaining("limit of 8MiB");
+    }
+
+    @Test
     void rulesMayBeNestedAndReachTheBrokerInCanonicalSpelling() throws IOException {
         Configuration configuration = load("""
                 destinations:

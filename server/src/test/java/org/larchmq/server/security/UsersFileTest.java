@@ -76,6 +76,14 @@ class UsersFileTest {
     }
 
     @Test
+    void aDeeplyNestedFileIsRefusedWithTheLimit() throws IOException {
+        Files.writeString(file, "users: " + "[".repeat(9_000));
+        assertThatThrownBy(() -> new UsersFile(file))
+                .isInstanceOf(UsersFileException.class)
+                .hasMessageContainingAll("nested too deeply", "32");
+    }
+
+    @Test
     void aChangeKeepsWhatAnotherProcessHasJustWritten() {
         UsersFile users = new UsersFile(file);
         new UsersFile(file).change(rules -> rules.withUser("a", user -> user)).join();

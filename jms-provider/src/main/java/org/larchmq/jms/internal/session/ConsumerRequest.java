@@ -5,9 +5,11 @@ import jakarta.jms.JMSException;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.Names;
 import org.larchmq.message.Wildcards;
 import org.larchmq.wire.Frames.CreateConsumer;
+import org.larchmq.wire.Protocol;
 
 /**
  * What an application wants to consume, checked as far as that is possible without the broker (specification 8.3).
@@ -37,12 +39,11 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
     }
 
     ConsumerRequest {
-        if (selector != null && selector.isBlank()) selector = null;
         noLocal = noLocal && from.kind().isTopic();
     }
 
     static ConsumerRequest plain(Destination from, String selector, boolean noLocal) throws JMSException {
-        return new ConsumerRequest(own(from), selector, noLocal, Kind.PLAIN, "");
+        return new ConsumerRequest(own(from), checkSelector(selector), noLocal, Kind.PLAIN, "");
     }
 
     /** Asks for a consumer of a subscription that has a name. */
@@ -57,7 +58,19 @@ record ConsumerRequest(LarchDestination from, String selector, boolean noLocal, 
         if (!Names.isText(name)) {
             throw JmsErrors.illegalArgument("the subscription's name has an unpaired surrogate");
         }
-        return new ConsumerRequest(from, selector, noLocal, kind, name);
+        return new ConsumerRequest(from, checkSelector(selector), noLocal, kind, name);
+    }
+
+    /**
+     * Returns the selector, or null if it is blank. The broker checks its length too, but closes the connection without reading
+     * a request that exceeds the frame size.
+     */
+    static String checkSelector(String selector) throws JMSException {
+        if (selector == null || selector.isBlank()) return null;
+        if (selector.length() <= Protocol.MAX_SELECTOR_BYTES) return selector;
+        throw JmsErrors.refused(
+                ErrorCode.INVALID_SELECTOR,
+                "the selector is longer than " + Protocol.MAX_SELECTOR_BYTES + " bytes; shorten it");
     }
 
     /** @throws jakarta.jms.InvalidDestinationException when the destination is null or another provider's */

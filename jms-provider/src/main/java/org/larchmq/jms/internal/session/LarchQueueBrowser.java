@@ -39,7 +39,7 @@ final class LarchQueueBrowser implements QueueBrowser {
     LarchQueueBrowser(SessionCore session, Queue queue, String selector) throws JMSException {
         this.session = session;
         this.queue = queue;
-        this.selector = selector == null || selector.isBlank() ? null : selector;
+        this.selector = ConsumerRequest.checkSelector(selector);
         unused = open();
     }
 
