@@ -694,6 +694,9 @@ paths:
                   description: As in the configuration file.
                   type: string
                   maxLength: 1024
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
   /api/v1/destination/unset:
     post:
       operationId: destination.unset
@@ -1919,6 +1922,63 @@ paths:
                   description: Only on this shard.
                   type: string
                   maxLength: 32
+  /api/v1/subscription/create:
+    post:
+      operationId: subscription.create
+      summary: Create a durable subscription, unless it exists.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - topic
+              - name
+              properties:
+                topic:
+                  description: The topic or wildcard pattern, with or without topic://.
+                  type: string
+                  maxLength: 8192
+                name:
+                  description: The name of the subscription.
+                  type: string
+                  maxLength: 8192
+                client:
+                  description: The client id that it belongs to, if any.
+                  type: string
+                  maxLength: 8192
+                kind:
+                  description: 'How consumers attach; a group is for RocketMQ clients. Default: unshared with a client id, else shared.'
+                  type: string
+                  enum:
+                  - shared
+                  - unshared
+                  - group
+                selector:
+                  description: The JMS selector, exactly as its consumers give it.
+                  type: string
+                  maxLength: 32768
+                noLocal:
+                  description: Leave out what its own client publishes; only for an unshared one.
+                  type: boolean
+                literal:
+                  description: 'Take *, > and # as part of the topic''s name, not as wildcards.'
+                  type: boolean
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
   /api/v1/subscription/list:
     get:
       operationId: subscription.list
@@ -4647,12 +4707,18 @@ components:
       required:
       - message
       - base64
+      - loggedBefore
       properties:
         message:
           $ref: '#/components/schemas/Message'
         base64:
           type: string
           contentEncoding: base64
+        loggedBefore:
+          type: integer
+          format: int64
+        deadLetteredBy:
+          $ref: '#/components/schemas/SubscriptionId'
         shard:
           type: string
         shards:
@@ -4671,6 +4737,7 @@ components:
       - consumer
       - detail
       - traceparent
+      - count
       properties:
         time:
           type: string
@@ -4689,6 +4756,8 @@ components:
           type: string
         traceparent:
           type: string
+        count:
+          type: integer
         shard:
           type: string
         shards:
@@ -5171,12 +5240,18 @@ components:
       - imported
       - rejection
       - maxMessageBytes
+      - withoutReceiver
+      - withoutOrigin
       properties:
         imported:
           type: integer
         rejection:
           type: string
         maxMessageBytes:
+          type: integer
+        withoutReceiver:
+          type: integer
+        withoutOrigin:
           type: integer
         shard:
           type: string
@@ -5532,6 +5607,9 @@ components:
       - consumers
       - selector
       - unacknowledged
+      - noLocal
+      - consumerGroup
+      - wildcard
       properties:
         destination:
           type: string
@@ -5556,12 +5634,29 @@ components:
         unacknowledged:
           type: integer
           format: int64
+        noLocal:
+          type: boolean
+        consumerGroup:
+          type: boolean
+        wildcard:
+          type: boolean
         shard:
           type: string
         shards:
           type: array
           items:
             type: string
+    SubscriptionId:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - client
+      properties:
+        name:
+          type: string
+        client:
+          type: string
     Timeline:
       type: object
       additionalProperties: false

@@ -14,6 +14,7 @@ import org.larchmq.broker.door.Rooms;
 import org.larchmq.broker.door.Sessions;
 import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.broker.ownership.Ownership;
+import org.larchmq.broker.ownership.SubscriptionDefinition;
 import org.larchmq.broker.ownership.SubscriptionName;
 import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.query.Listings;
@@ -21,6 +22,8 @@ import org.larchmq.broker.send.MessageImporter;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ScheduleRequest;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
@@ -35,6 +38,7 @@ import org.larchmq.message.BranchId;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
+import org.larchmq.message.Names;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.store.io.StoreException;
 
@@ -94,6 +98,15 @@ public final class Changes {
                 .sum();
     }
 
+    /** Creates a durable subscription, as a consumer with this client id would; false when it exists already. */
+    public CompletableFuture<Boolean> subscribe(
+            String clientId, ConsumerRequest.Source source, ConsumerRequest.Terms terms, boolean dryRun) {
+        Client client = new Errand().client();
+        client.clientId(Names.checkClientId(clientId));
+        rooms.topology().subscriptions().checkDefinition(client, source, terms);
+        return rooms.subscriptions().create(SubscriptionDefinition.of(client, source, terms), dryRun);
+    }
+
     /** Deletes a durable subscription that nobody uses; returns how many messages it had. */
     public CompletableFuture<Long> unsubscribe(String client, String name, boolean dryRun) {
         SubscriptionName subscription = new SubscriptionName(client, name);
@@ -109,6 +122,11 @@ public final class Changes {
 
     public CompletableFuture<Answer> set(String pattern, String name, String value) {
         return changeSettings(() -> rooms.settings().set(pattern, name, value));
+    }
+
+    /** Fails as {@link #set} would, and changes nothing. */
+    public CompletableFuture<Answer> checkSetting(String pattern, String name, String value) {
+        return done(() -> rooms.settings().check(pattern, name, value));
     }
 
     /** @param name empty for everything that was set for the pattern */

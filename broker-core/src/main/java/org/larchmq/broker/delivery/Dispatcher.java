@@ -434,6 +434,12 @@ public final class Dispatcher implements DeliveryTurn {
         return message.timeMillis();
     }
 
+    /** The subscription that dead-lettered the message that a {@link Browser} is showing; null for none, or if it is gone. */
+    public Subscription shownDeadLetteredBy() {
+        int id = message.deadLetteredBy();
+        return id == 0 ? null : state.durableSubscription(id);
+    }
+
     StoredMessage message() {
         return message;
     }

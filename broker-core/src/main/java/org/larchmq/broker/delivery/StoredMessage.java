@@ -148,8 +148,13 @@ final class StoredMessage {
 
     /** Whether the loaded message was dead-lettered by this subscription. */
     boolean wasDeadLetteredBy(int subscriptionId) {
+        return subscriptionId != 0 && deadLetteredBy() == subscriptionId;
+    }
+
+    /** The id of the subscription that dead-lettered it; 0 for none. */
+    int deadLetteredBy() {
         Detour detour = payloadAt < 0 ? null : StoredPayload.detour(buffer, payloadAt);
-        return detour != null && subscriptionId != 0 && detour.givenUpBy() == subscriptionId;
+        return detour == null ? 0 : detour.givenUpBy();
     }
 
     /** See {@link StoredPayload#timeMillis}. A message in memory has only its sender's timestamp, which may be 0. */

@@ -61,6 +61,11 @@ public final class SettingChanges {
      * @throws ProtocolException LIMIT_REACHED
      */
     public void set(String pattern, String name, String value) {
+        append(new SettingChanged(pattern, name, check(pattern, name, value)));
+    }
+
+    /** Throws what {@link #set} would, and changes nothing. Returns the value in its canonical spelling. */
+    public String check(String pattern, String name, String value) {
         DestinationPattern.parse(pattern);
         DestinationSetting<?> setting = DestinationSettings.find(name);
         String canonical = setting.canonical(value);
@@ -77,7 +82,7 @@ public final class SettingChanges {
         }
         int level = SettingCompatibility.requiredLevel(pattern, name, canonical);
         journal.require(level, "setting " + name + "=" + value + " for " + pattern);
-        append(new SettingChanged(pattern, name, canonical));
+        return canonical;
     }
 
     /** @throws ProtocolException LIMIT_REACHED when one more value would come out of the operators' reserve */

@@ -216,7 +216,10 @@ public final class Listings {
                 ages.seconds(subscription, true),
                 dispatcher.consumers(subscription),
                 terms.selector(),
-                new UnacknowledgedCounts(state, dispatcher).of(subscription));
+                new UnacknowledgedCounts(state, dispatcher).of(subscription),
+                terms.noLocal(),
+                subscription.isGroup(),
+                subscription.destination().isPattern());
     }
 
     // ---- connections and their consumers

@@ -20,10 +20,12 @@ import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.broker.session.Views.SubscriptionId;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
 import org.larchmq.broker.state.Subscription;
+import org.larchmq.broker.state.SubscriptionTerms;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -195,7 +197,12 @@ public final class MessageListing {
                 Optional.ofNullable(trail),
                 dispatcher.shownTimeMillis(),
                 place.subscription().isRetention() && !lane.isPending(place.queueOffset()),
-                !place.inMemory() && lane.isRetained(place.queueOffset()));
+                !place.inMemory() && lane.isRetained(place.queueOffset()),
+                place.inMemory() ? lane.inMemory().get(place.queueOffset()).loggedBefore() : 0,
+                Optional.ofNullable(trail == null ? null : dispatcher.shownDeadLetteredBy())
+                        .map(Subscription::terms)
+                        .filter(SubscriptionTerms::durable)
+                        .map(terms -> new SubscriptionId(terms.name(), terms.owner())));
     }
 
     /**

@@ -4,20 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
-import org.larchmq.broker.journal.Detour;
-import org.larchmq.broker.journal.ForwardEntry;
 import org.larchmq.broker.ownership.Ownership;
-import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ImportedMessage;
-import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.broker.topology.Destinations;
@@ -27,6 +24,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
+import org.larchmq.message.Wildcards;
 import org.larchmq.store.io.StoreException;
 
 /**
@@ -45,6 +43,7 @@ public final class MessageImporter {
     private final Destinations destinations;
     private final Backlogs backlogs;
     private final Ownership ownership;
+    private final ImportedHolders holders;
     private final Map<String, LargeUpload> uploads = new HashMap<>();
     private boolean isExpiryScheduled;
 
@@ -54,6 +53,7 @@ public final class MessageImporter {
         this.shard = sends.shard;
         this.destinations = destinations;
         this.backlogs = backlogs;
+        this.holders = new ImportedHolders(shard);
     }
 
     /** Stores the next part of a large body. Offset 0 starts an upload. */
@@ -81,7 +81,7 @@ public final class MessageImporter {
             endUpload(uploadId);
             throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         }
-        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes());
+        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes(), 0, 0);
     }
 
     /**
@@ -92,13 +92,17 @@ public final class MessageImporter {
     public ImportedMessage.Result store(
             Client client, List<ImportedMessage> messages, String uploadId, boolean dryRun) {
         int stored = 0;
+        int withoutReceiver = 0;
+        int withoutOrigin = 0;
         String rejection = "";
         try {
             for (ImportedMessage message : messages) {
                 checkPlacement(message);
-                Subscription subscription = resolveTarget(message);
-                if (!dryRun) store(client, message, subscription, content(message.content(), uploadId));
+                Map<Destination, Set<Subscription>> recipients = resolveTarget(message);
+                if (!dryRun) store(client, message, recipients, content(message.content(), uploadId));
                 stored++;
+                if (!holders.hasReceiver(message, recipients)) withoutReceiver++;
+                if (holders.lacksOrigin(message)) withoutOrigin++;
             }
         } catch (ProtocolException | StoreException e) {
             if (e instanceof StoreException failure && !failure.error().isPassing()) throw e;
@@ -106,31 +110,49 @@ public final class MessageImporter {
         } finally {
             endUpload(uploadId);
         }
-        return new ImportedMessage.Result(stored, rejection, sends.admission.maxMessageBytes());
+        return new ImportedMessage.Result(
+                stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin);
     }
 
     private void store(
-            Client client, ImportedMessage message, @Nullable Subscription subscription, MessageRef content) {
+            Client client, ImportedMessage message, Map<Destination, Set<Subscription>> recipients, MessageRef content) {
         if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
-        if (subscription == null) destinations.declare(message.isTopic(), message.name());
-        Destination target = subscription == null
-                ? shard.state().find(message.isTopic(), message.name())
-                : subscription.destination();
-        if (subscription != null) backlogs.requireCapacity(subscription, content);
-        for (Backlog backlog : backlogs.filledBy(target)) {
-            if (backlog.admit(content, client.publisher()) == Backlog.FULL)
-                throw new ProtocolException(ErrorCode.LIMIT_REACHED, backlog.whyFull());
+        if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
+        if (message.consumed()) {
+            Destination history = holders.historyOf(message);
+            if (history != null && holders.hasReceiver(message, recipients))
+                holders.storeFor(Set.of(), history, message, content);
+        } else if (recipients.isEmpty()) {
+            Destination target = shard.state().find(message.isTopic(), message.name());
+            for (Backlog backlog : backlogs.filledBy(target)) admit(backlog, client, content);
+            long queueOffset = shard.state().nextQueueOffset(target.id(), content.priority());
+            publish(client, message, target, content);
+            if (shard.state().nextQueueOffset(target.id(), content.priority()) > queueOffset)
+                holders.releaseUnlessRetained(target, message, queueOffset);
+        } else {
+            recipients.forEach((topic, pending) -> {
+                pending.forEach(subscription -> backlogs.requireCapacity(subscription, content));
+                admit(backlogs.of(topic), client, content);
+            });
+            recipients.forEach((topic, pending) -> holders.storeFor(pending, topic, message, content));
         }
+    }
 
+    /** A pattern exists only through its subscriptions. */
+    private static boolean createsDestination(ImportedMessage message) {
+        return message.subscriptions().isEmpty()
+                && !(message.consumed() && message.isTopic() && Wildcards.isPattern(message.name()));
+    }
+
+    private static void admit(@Nullable Backlog backlog, Client client, MessageRef content) {
+        if (backlog != null && backlog.admit(content, client.publisher()) == Backlog.FULL)
+            throw new ProtocolException(ErrorCode.LIMIT_REACHED, backlog.whyFull());
+    }
+
+    private void publish(Client client, ImportedMessage message, Destination target, MessageRef content) {
         Trail trail = message.trail();
-        if (subscription != null) {
-            forward(
-                    target,
-                    subscription.id(),
-                    trail == null ? Trail.ofMoved(target.kind(), target.name()) : trail,
-                    content);
-        } else if (trail != null && !target.isTopic()) {
-            forward(target, 0, trail, content);
+        if (trail != null && (!target.isTopic() || trail.outlivesExpiration())) {
+            holders.storeWithTrail(target, trail, message, content);
         } else {
             boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis();
             Answer.Refused refused = sends.admission.admitCopy(target, content, isScheduled);
@@ -154,51 +176,20 @@ public final class MessageImporter {
     private void checkPlacement(ImportedMessage message) {
         boolean isDeadLetter = !message.isTopic()
                 && (message.trail() != null || ownership.routes().localQueues().contains(message.name()));
-        if (!isDeadLetter && message.subscription().isEmpty())
+        if (!isDeadLetter && !message.namesHolders())
             ownership.requireOwner(message.name(), message.content());
         else
             ownership.requireStorable(
                     message.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE, message.name());
     }
 
-    /** Checks the target without creating it. Returns its subscription if the message names one. */
-    private @Nullable Subscription resolveTarget(ImportedMessage message) {
-        if (!message.subscription().isEmpty()) {
-            if (message.content().deliveryTimeMillis() > shard.clock().currentTimeMillis()) {
-                throw new ProtocolException(
-                        ErrorCode.ILLEGAL_STATE, "a message cannot be scheduled for a single subscription");
-            }
-            return MessageSources.resolve(
-                    shard.state(),
-                    new MessageSource(true, message.name(), message.subscription(), message.clientId(), false));
-        }
-        Destination existing = shard.state().find(message.isTopic(), message.name());
-        if (Destination.isTraceTopic(message.isTopic(), message.name())
-                || (existing != null && existing.kind().isTemporary())) {
-            throw new ProtocolException(
-                    ErrorCode.INVALID_DESTINATION, "'" + message.name() + "' is temporary or reserved");
-        }
-        return null;
-    }
-
-    private void forward(Destination target, int onlyFor, Trail trail, MessageRef content) {
-        long queueOffset = shard.state().nextQueueOffset(target.id(), content.priority());
-        Detour detour = new Detour(0, Detour.IN_MEMORY, originOf(trail), trail);
-        shard.journal()
-                .appendAccepted(new ForwardEntry.MessageForwarded(
-                        target.id(), target.id(), onlyFor, queueOffset, detour, content));
-    }
-
-    /** Returns the id of the subscription that a dead letter is redriven to; 0 if it is missing or ambiguous here. */
-    private int originOf(Trail trail) {
-        if (!trail.originKind().isTopic() || trail.subscription().isEmpty()) return 0;
-        try {
-            return MessageSources.resolve(
-                            shard.state(), MessageSource.subscription(trail.originName(), trail.subscription()))
-                    .id();
-        } catch (ProtocolException unknown) {
-            return 0;
-        }
+    /** Checks the target without creating it. Returns the subscriptions that the message names. */
+    private Map<Destination, Set<Subscription>> resolveTarget(ImportedMessage message) {
+        if (createsDestination(message)
+                && !destinations.checkDeclarable(message.isTopic(), message.name())
+                && shard.state().find(message.isTopic(), message.name()).kind().isTemporary())
+            throw new ProtocolException(ErrorCode.INVALID_DESTINATION, "'" + message.name() + "' is temporary");
+        return holders.recipients(message);
     }
 
     private MessageRef content(MessageRef given, String uploadId) {

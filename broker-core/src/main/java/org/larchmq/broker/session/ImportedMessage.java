@@ -1,5 +1,6 @@
 package org.larchmq.broker.session;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -9,23 +10,43 @@ import org.larchmq.message.Trail;
 /**
  * A message that an operator imports.
  *
- * @param subscription the only durable subscription of the topic that receives it; empty for all
- * @param trail        its history as a dead letter or moved message
+ * @param subscriptions  the only durable subscriptions of the topic that receive it; empty for all
+ * @param consumed       whether it is pending nowhere, and is only for the destination's retention
+ * @param retained       whether the destination's retention keeps it, if there is one
+ * @param trail          its history as a dead letter or moved message
+ * @param deadLetteredBy the durable subscription to which it is redriven
  */
 @NullMarked
 public record ImportedMessage(
         boolean isTopic,
         String name,
-        String subscription,
-        Optional<String> clientId,
+        List<SubscriptionRef> subscriptions,
+        boolean consumed,
+        boolean retained,
         @Nullable Trail trail,
+        @Nullable SubscriptionRef deadLetteredBy,
         MessageRef content) {
+    /** A message for a queue, or for all subscriptions of a topic. */
+    public ImportedMessage(boolean isTopic, String name, MessageRef content) {
+        this(isTopic, name, List.of(), false, true, null, null, content);
+    }
+
+    /** Whether it returns to particular subscriptions or to retention, instead of being published. */
+    public boolean namesHolders() {
+        return consumed || !subscriptions.isEmpty();
+    }
+
+    /** @param clientId may be absent if the name is unique on the topic */
+    public record SubscriptionRef(String name, Optional<String> clientId) {}
+
     /**
      * The outcome of a batch.
      *
      * @param imported        how many messages at its start were accepted
      * @param rejection       why the next one was not; empty if all were
      * @param maxMessageBytes the broker's limits.maxMessage
+     * @param withoutReceiver accepted messages that no subscription selects and no retention keeps
+     * @param withoutOrigin   accepted dead letters whose subscription is missing or ambiguous
      */
-    public record Result(int imported, String rejection, int maxMessageBytes) {}
+    public record Result(int imported, String rejection, int maxMessageBytes, int withoutReceiver, int withoutOrigin) {}
 }

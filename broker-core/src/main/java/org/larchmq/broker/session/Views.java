@@ -73,6 +73,10 @@ public interface Views {
             double inPerSecond,
             double outPerSecond) {}
 
+    /**
+     * @param consumerGroup whether it is the consumer group of RocketMQ clients
+     * @param wildcard whether its destination is a pattern
+     */
     record SubscriptionView(
             String destination,
             String name,
@@ -83,7 +87,13 @@ public interface Views {
             long lagSeconds,
             int consumers,
             String selector,
-            long unacknowledged) {}
+            long unacknowledged,
+            boolean noLocal,
+            boolean consumerGroup,
+            boolean wildcard) {}
+
+    /** Identifies a durable subscription. @param client empty for none */
+    record SubscriptionId(String name, String client) {}
 
     record ConsumerView(
             String destination,
@@ -146,6 +156,8 @@ public interface Views {
      * @param encoded the message up to its body, and the first bytes of the body
      * @param timeMillis when it was first stored, or its delivery time if that is later; 0 if unknown
      * @param consumed whether only retention keeps it
+     * @param loggedBefore for a message in memory, the queue offset of the first logged message that follows it; otherwise 0
+     * @param deadLetteredBy the durable subscription of a topic that dead-lettered it, if that still exists
      */
     record StoredView(
             String place,
@@ -156,11 +168,27 @@ public interface Views {
             Optional<Trail> trail,
             long timeMillis,
             boolean consumed,
-            boolean retained) {
+            boolean retained,
+            long loggedBefore,
+            Optional<SubscriptionId> deadLetteredBy) {
         /** A pending message whose time is not known. */
         public StoredView(
                 String place, int deliveries, boolean held, ByteBuffer encoded, int bodyBytes, Optional<Trail> trail) {
             this(place, deliveries, held, encoded, bodyBytes, trail, 0, false, false);
+        }
+
+        /** Without what only an export needs. */
+        public StoredView(
+                String place,
+                int deliveries,
+                boolean held,
+                ByteBuffer encoded,
+                int bodyBytes,
+                Optional<Trail> trail,
+                long timeMillis,
+                boolean consumed,
+                boolean retained) {
+            this(place, deliveries, held, encoded, bodyBytes, trail, timeMillis, consumed, retained, 0, Optional.empty());
         }
     }
 

@@ -84,7 +84,7 @@ public final class PatternIndex {
                 || topic.kind() != DestinationKind.TOPIC
                 || topic.isPattern()
                 || topic.isTraceTopic()) return List.of();
-        return matchesByTopic.computeIfAbsent(topic, this::match);
+        return matchesByTopic.computeIfAbsent(topic, absent -> match(absent.name()));
     }
 
     /** Whether a condition holds for any pattern that gets a destination's messages. */
@@ -94,8 +94,9 @@ public final class PatternIndex {
         return false;
     }
 
-    private List<Destination> match(Destination topic) {
-        List<String> words = Wildcards.words(topic.name());
+    /** Like {@link #matching}, for a topic that need not exist. The result is not cached. */
+    public List<Destination> match(String topic) {
+        List<String> words = Wildcards.words(topic);
         List<Destination> matches = new ArrayList<>();
         for (Shape shape : patternsByShape.keySet()) {
             Destination pattern = shape.fits(words.size()) ? byName.get(shape.patternFor(words)) : null;

@@ -177,7 +177,7 @@ public final class Subscription {
     }
 
     /** Whether a message is to be kept for it; true when delivery has not said yet what it wants. */
-    boolean wants(ByteBuffer buffer, int at, String publisher) {
+    public boolean wants(ByteBuffer buffer, int at, String publisher) {
         return interest == null || interest.wants(buffer, at, publisher);
     }
 

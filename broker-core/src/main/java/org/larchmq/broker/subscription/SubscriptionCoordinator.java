@@ -42,6 +42,7 @@ public final class SubscriptionCoordinator {
 
     private final ShardState state;
     private final CommitCycle cycle;
+    private final Topology topology;
     private final TopicSubscriptions subscriptions;
     private final Ownership ownership;
     private final ShardQueries queries;
@@ -65,6 +66,7 @@ public final class SubscriptionCoordinator {
     public SubscriptionCoordinator(Foundation core, Topology topology, ShardQueries queries) {
         this.state = core.state();
         this.cycle = core.cycle();
+        this.topology = topology;
         this.subscriptions = topology.subscriptions();
         this.ownership = topology.ownership();
         this.queries = queries;
@@ -86,6 +88,55 @@ public final class SubscriptionCoordinator {
         Request request = new Request(wanted.name());
         request.run(() -> request.define(wanted, authorizer));
         return request.result;
+    }
+
+    /** Creates a subscription for an administrator, also with a single shard. Never replaces one; false if it exists already. */
+    public CompletableFuture<Boolean> create(SubscriptionDefinition wanted, boolean dryRun) {
+        Request request = new Request(wanted.name());
+        SubscriptionDefinition existing = current(wanted.name());
+        Authorizer administrator = new CreateOnly(wanted);
+        request.run(() -> {
+            if (existing != null) administrator.checkUse(existing);
+            else administrator.checkCreate(wanted, false, false);
+            if (!dryRun && ownership.isSharded()) {
+                request.define(wanted, administrator);
+                return;
+            }
+            if (!dryRun && existing == null) {
+                if (!wanted.isPattern()) topology.destinations().declare(true, wanted.topic());
+                topology.createSubscription(wanted);
+            }
+            request.finish();
+        });
+        return request.result.thenApply(deleted -> existing == null);
+    }
+
+    private final class CreateOnly implements Authorizer {
+        private final SubscriptionDefinition wanted;
+
+        CreateOnly(SubscriptionDefinition wanted) {
+            this.wanted = wanted;
+        }
+
+        @Override
+        public void checkCreate(SubscriptionDefinition definition, boolean topicExists, boolean replaces) {
+            subscriptions.checkCount(Math.max(state.durableSubscriptions(), ownership.definitions().size()));
+            subscriptions.checkSelector(definition.terms().selector(), null);
+        }
+
+        @Override
+        public void checkUse(SubscriptionDefinition existing) {
+            if (existing.matches(wanted)) return;
+            throw new ProtocolException(
+                    ErrorCode.SUBSCRIPTION_CONFLICT,
+                    "the durable " + wanted.name() + " exists with another topic, selector or kind; choose another name,"
+                            + " or delete it and its messages with 'larchmq subscription delete'");
+        }
+
+        @Override
+        public void deleted(SubscriptionDefinition existing) {
+            throw new AssertionError("checkUse has refused to replace " + existing.name());
+        }
     }
 
     /**

@@ -72,6 +72,13 @@ public final class Destinations {
      * @return false when it exists already
      */
     public boolean declare(boolean isTopic, String name) {
+        if (!checkDeclarable(isTopic, name)) return false;
+        create(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
+        return true;
+    }
+
+    /** Throws and returns what {@link #declare} would, and changes nothing. */
+    public boolean checkDeclarable(boolean isTopic, String name) {
         checkNotReserved(isTopic, name);
         if (state.find(isTopic, Names.checkName(name)) != null) return false;
         if (TemporaryDestinations.isReserved(name)) {
@@ -80,7 +87,6 @@ public final class Destinations {
                     "'" + name + "' is reserved for temporary destinations; choose another one");
         }
         checkCount();
-        create(isTopic ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
         return true;
     }
 

@@ -187,7 +187,7 @@ public final class TopicSubscriptions {
     }
 
     /** @param existing the subscription of the same name; null for none */
-    private void checkSelector(String selector, Subscription existing) {
+    public void checkSelector(String selector, Subscription existing) {
         if (selector.startsWith(Selector.CONVERT_STRINGS))
             journal.require(FeatureLevel.V2, "a durable selector with " + Selector.CONVERT_STRINGS);
         int more = selector.length()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.ImportedMessage;
@@ -105,12 +104,7 @@ class DeduplicationTest extends OrdersQueue {
                 new SeekRequest(MessageSource.queue("orders"), new SeekRequest.Beginning(), false, false), then));
         byte[] exported = id("a").encode(2, 0);
         var imported = new ImportedMessage(
-                false,
-                "orders",
-                "",
-                Optional.empty(),
-                null,
-                new MessageRef(ByteBuffer.wrap(exported), 0, exported.length));
+                false, "orders", new MessageRef(ByteBuffer.wrap(exported), 0, exported.length));
         broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
 
         assertThat(numbersIn("orders")).containsExactly(1, 1, 2);

@@ -68,7 +68,7 @@ final class Commands {
             Map.entry("destination", "List, create, configure, pause, purge and delete queues and topics."),
             Map.entry("message", "Browse, send, move, copy, delete and redrive messages."),
             Map.entry("job", "Monitor and cancel bulk message operations."),
-            Map.entry("subscription", "List subscriptions with their lag, and delete durable ones."),
+            Map.entry("subscription", "List subscriptions with their lag, and create and delete durable ones."),
             Map.entry("consumer", "List consumers."),
             Map.entry("connection", "List and close connections."),
             Map.entry("schedule", "List, cancel and reschedule scheduled (delayed) messages."),

@@ -1,6 +1,7 @@
 package org.larchmq.server.cli;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -19,7 +20,6 @@ import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.Words;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.Exporter;
-import org.larchmq.server.transfer.PageCursor;
 import org.larchmq.store.io.NioDisk;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Write pending and delayed messages as JSON Lines, without consuming them.",
+            "Without a destination or selector, also write all definitions and retained messages.",
             "A topic yields the backlog of each durable subscription. 'larchmq import' reads the result."
         },
         mixinStandardHelpOptions = true)
@@ -65,6 +66,15 @@ final class ExportCommand implements Callable<Integer> {
     private boolean retained;
 
     @Option(
+            names = "--definitions",
+            negatable = true,
+            description = "Include the destinations, their run-time settings and their durable subscriptions.")
+    private @Nullable Boolean definitions;
+
+    @Option(names = "--history", negatable = true, description = "Include the consumed messages that retention keeps.")
+    private @Nullable Boolean history;
+
+    @Option(
             names = "--file",
             paramLabel = "FILE",
             description = "A new file, which appears when the export is complete. Default: standard output.")
@@ -77,10 +87,16 @@ final class ExportCommand implements Callable<Integer> {
         if (namesOneSource() && destinations.isEmpty()) {
             throw new CommandException(ExitCodes.USAGE, "--subscription, --client and --retained need a destination");
         }
+        if (namesOneSource() && (Boolean.TRUE.equals(definitions) || Boolean.TRUE.equals(history))) {
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    "--definitions and --history apply to whole destinations, not to --subscription or --retained");
+        }
         // System.out would hide a full disk or a closed pipe
-        long exported =
+        Exporter exported =
                 file == null ? export(new FileOutputStream(FileDescriptor.out)) : exportTo(file.toAbsolutePath());
-        spec.commandLine().getErr().println("Exported " + Words.count(exported, "message"));
+        spec.commandLine().getErr().println("Exported " + Words.count(exported.messages(), "message")
+                + (exported.definitions() == 0 ? "" : " and " + Words.count(exported.definitions(), "definition")));
         return skipped == 0 ? ExitCodes.OK : ExitCodes.PARTLY;
     }
 
@@ -88,7 +104,7 @@ final class ExportCommand implements Callable<Integer> {
         return retained || subscription != null || clientId != null;
     }
 
-    private long exportTo(Path target) throws IOException {
+    private Exporter exportTo(Path target) throws IOException {
         if (Files.exists(target))
             throw new CommandException(
                     ExitCodes.FAILED, target + " already exists. Remedy: delete it, or name another file");
@@ -101,7 +117,7 @@ final class ExportCommand implements Callable<Integer> {
         Path partial = Files.createTempFile(directory, target.getFileName() + ".", ".partial");
         partial.toFile().deleteOnExit(); // on Ctrl-C
         try {
-            long exported;
+            Exporter exported;
             try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
                 exported = export(out);
                 out.getFD().sync();
@@ -114,22 +130,23 @@ final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    private long export(OutputStream stream) throws IOException {
+    private Exporter export(OutputStream stream) throws IOException {
         AdminClient client = broker.client();
         OutputStream out = new BufferedOutputStream(stream, 64 << 10);
         Exporter exporter = new Exporter(client, Map.of("selector", selector), out, warning -> {
             skipped++;
             spec.commandLine().getErr().println(Tables.printable(warning));
         });
-        List<Address> addresses = destinations.isEmpty()
-                ? PageCursor.destinations(client)
-                : destinations.stream().map(Address::parse).distinct().toList();
-        for (Address address : addresses) {
-            if (namesOneSource()) exporter.exportSource(source(address));
-            else exporter.exportDestination(address);
+        List<Address> named = destinations.stream().map(Address::parse).distinct().toList();
+        if (namesOneSource()) {
+            for (Address address : named) exporter.exportSource(source(address));
+        } else {
+            boolean isFull = named.isEmpty() && selector.isEmpty();
+            exporter.exportDestinations(
+                    named, requireNonNullElse(definitions, isFull), requireNonNullElse(history, isFull));
         }
         out.flush();
-        return exporter.exported();
+        return exporter;
     }
 
     private Map<String, Object> source(Address address) {

@@ -2,6 +2,7 @@ package org.larchmq.server.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Store the messages of a JSON Lines file, in order, creating missing destinations.",
+            "Store the messages and definitions of a JSON Lines file, in order, creating missing destinations.",
             "Every line is checked before anything is imported. With a context, this needs the role operator."
         },
         mixinStandardHelpOptions = true)
@@ -37,7 +38,7 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "FILE", description = "The file, or - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "The file, or - for standard input. It may be compressed with gzip.")
     private Path file;
 
     @Option(
@@ -52,7 +53,7 @@ final class ImportCommand implements Callable<Integer> {
             description = "Skip the lines before this one, to resume an import.")
     private String firstLine = "1";
 
-    @Option(names = "--dry-run", description = "Only check the file.")
+    @Option(names = "--dry-run", description = "Only check the file, and whether it fits the broker's limits.")
     private boolean dryRun;
 
     @Override
@@ -60,27 +61,42 @@ final class ImportCommand implements Callable<Integer> {
         Address target = destination == null ? null : Address.parse(destination);
         long from = Numbers.atLeastOne("--from-line", firstLine);
         AdminClient client = broker.client();
-        FileImport.Validation checked;
-        long count;
+        FileImport.Summary done;
         try (LineFile lines = file.toString().equals("-") ? LineFile.spool(System.in) : LineFile.open(file);
                 ReadProgress progress = ReadProgress.onStandardError((dryRun ? 1 : 2) * lines.sizeBytes())) {
             FileImport importer = new FileImport(client, lines, target, from, progress::read);
-            checked = importer.validate(error -> {
+            // a real import goes on up to a limit, since consumers may make room meanwhile
+            FileImport.Validation checked = importer.validate(dryRun, notice -> {
                 progress.clear();
-                spec.commandLine().getErr().println(Tables.printable(error));
+                spec.commandLine().getErr().println(Tables.printable(notice));
             });
             if (checked.invalid() > 0) {
                 throw new CommandException(
                         ExitCodes.USAGE,
-                        "found " + Words.count(checked.invalid(), "invalid line") + "; nothing was imported");
+                        "found " + (checked.hasMoreInvalid() ? "at least " : "")
+                                + Words.count(checked.invalid(), "invalid line") + "; nothing was imported");
             }
-            count = dryRun ? checked.valid() : importer.run();
+            done = dryRun ? checked.summary() : importer.run();
         }
-        String summary = (dryRun ? "Would import " : "Imported ")
-                + Words.count(count, "message")
-                + (checked.expired() == 0 ? "" : ", " + checked.expired() + " of them already expired");
-        output.printDone(
-                spec.commandLine().getOut(), Json.of("summary", summary, "count", count, "expired", checked.expired()));
+        Map<String, Object> result = Json.of("summary", describe(done), "count", done.messages());
+        result.putAll(Json.of("expired", done.expired(), "withoutReceiver", done.withoutReceiver()));
+        result.putAll(Json.of("withoutOrigin", done.withoutOrigin(), "definitions", done.definitions()));
+        output.printDone(spec.commandLine().getOut(), result);
         return ExitCodes.OK;
+    }
+
+    private String describe(FileImport.Summary done) {
+        StringBuilder text = new StringBuilder(dryRun ? "Would import " : "Imported ");
+        text.append(Words.count(done.messages(), "message"));
+        if (done.expired() > 0) text.append(", " + done.expired() + " of them already expired");
+        if (done.withoutReceiver() > 0) text.append(", " + done.withoutReceiver() + " of them without a receiver");
+        if (done.definitions() > 0) text.append(", and " + Words.count(done.definitions(), "definition"));
+        if (done.withoutOrigin() > 0) {
+            text.append("; " + Words.count(done.withoutOrigin(), "dead letter")
+                    + " cannot be redriven, because the subscription is missing or ambiguous");
+        }
+        if (done.skippedDefinitions() > 0)
+            text.append("; --to leaves out " + Words.count(done.skippedDefinitions(), "definition"));
+        return text.toString();
     }
 }

@@ -9,14 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.message.Instants;
 import org.larchmq.message.Trail;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminException;
 
 /** Typed access to a JSON object of a line. Null counts as absent; a wrong value is an IllegalArgumentException. */
 @NullMarked
-final class LineFields {
+public final class LineFields {
     private final Map<String, Object> values;
 
     /** Rejects unknown names, because a misspelt field would silently lose its value. */
-    LineFields(Map<String, Object> values, List<String> known) {
+    public LineFields(Map<String, Object> values, List<String> known) {
         this.values = values;
         for (String name : values.keySet()) {
             if (!known.contains(name)) {
@@ -31,11 +33,34 @@ final class LineFields {
         return values.get(name);
     }
 
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return typed(name, String.class, "a string");
     }
 
-    Optional<Boolean> flag(String name) {
+    public String requiredText(String name) {
+        return text(name).orElseThrow(() -> new IllegalArgumentException("'" + name + "' is missing"));
+    }
+
+    public Address address(String name) {
+        return address(name, requiredText(name));
+    }
+
+    static Address address(String name, String text) {
+        try {
+            return Address.parse(text);
+        } catch (AdminException e) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is invalid: " + e.problem().message(), e);
+        }
+    }
+
+    List<Map<String, Object>> objects(String name) {
+        List<?> items = typed(name, List.class, "an array of objects").orElse(List.of());
+        if (!items.stream().allMatch(Map.class::isInstance)) throw mustBe(name, "an array of objects");
+        return Json.objects(items);
+    }
+
+    public Optional<Boolean> flag(String name) {
         return typed(name, Boolean.class, "true or false");
     }
 
@@ -66,7 +91,8 @@ final class LineFields {
     /** Data frames write 7 as 7.0, and converters from CSV as "7". */
     private @Nullable Object integerIfWhole(String name) {
         Object value = values.get(name);
-        if (value instanceof Double number && number == Math.rint(number)) return number.longValue();
+        if (value instanceof Double number && number == Math.rint(number) && Math.abs(number) < 0x1p63)
+            return number.longValue();
         return value instanceof String text && text.matches("\\d|\\d{13}") ? Long.valueOf(text) : value;
     }
 

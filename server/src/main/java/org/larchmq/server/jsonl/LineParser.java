@@ -1,6 +1,7 @@
 package org.larchmq.server.jsonl;
 
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
@@ -23,7 +25,6 @@ import org.larchmq.message.Values;
 import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
-import org.larchmq.server.monitor.AdminException;
 import org.larchmq.wire.Protocol;
 
 /** Validates a line and encodes its message. The command checks a file with it, and the broker checks each request. */
@@ -33,6 +34,9 @@ public final class LineParser {
             "destination",
             "subscription",
             "clientId",
+            "subscriptions",
+            "consumed",
+            "retained",
             "id",
             "timestamp",
             "priority",
@@ -49,7 +53,17 @@ public final class LineParser {
             "body",
             "trail");
     private static final List<String> TRAIL_FIELDS =
-            List.of("origin", "subscription", "reason", "cause", "attempts", "at", "consumer", "redriven");
+            List.of(
+                    "origin",
+                    "subscription",
+                    "clientId",
+                    "orphaned",
+                    "reason",
+                    "cause",
+                    "attempts",
+                    "at",
+                    "consumer",
+                    "redriven");
     private static final int DEFAULT_PRIORITY = 4;
     private static final int MAX_PROPERTIES = 0xFFFF;
     private static final SecureRandom IDS = new SecureRandom();
@@ -76,19 +90,26 @@ public final class LineParser {
      */
     public static ImportedMessage parse(Map<String, Object> line, boolean isBodyUploaded) {
         LineFields fields = new LineFields(line, FIELDS);
-        Address destination = address(
-                "destination",
-                fields.text("destination").orElseThrow(() -> new IllegalArgumentException("'destination' is missing")));
-        String subscription = fields.text("subscription").orElse("");
-        if (!subscription.isEmpty() && !destination.isTopic())
+        Address destination = fields.address("destination");
+        List<SubscriptionRef> subscriptions = subscriptions(fields);
+        if (!subscriptions.isEmpty() && !destination.isTopic())
             throw LineFields.mustBe("destination", "topic://NAME if there is a subscription");
-        return new ImportedMessage(
+        Optional<LineFields> trail = fields.object("trail").map(json -> new LineFields(json, TRAIL_FIELDS));
+        ImportedMessage message = new ImportedMessage(
                 destination.isTopic(),
                 destination.name(),
-                subscription,
-                fields.text("clientId"),
-                fields.object("trail").map(LineParser::trail).orElse(null),
+                subscriptions,
+                fields.flag("consumed").orElse(false),
+                fields.flag("retained").orElse(true),
+                trail.map(LineParser::trail).orElse(null),
+                trail.flatMap(LineParser::deadLetteredBy).orElse(null),
                 encode(fields, isBodyUploaded));
+        if (message.consumed() && !subscriptions.isEmpty())
+            throw LineFields.mustBe("consumed", "left out if there is a subscription");
+        boolean isScheduled = message.content().deliveryTimeMillis() > System.currentTimeMillis();
+        if (isScheduled && message.trail() == null && (message.namesHolders() || !message.retained()))
+            throw LineFields.mustBe("deliveryTime", "in the past with 'subscription', 'consumed' or 'retained'");
+        return message;
     }
 
     /** Returns the line without its body, which is uploaded separately. */
@@ -165,7 +186,7 @@ public final class LineParser {
         else if (correlationId != null) out.putString(correlationId.toString());
         replyTo.ifPresent(text -> {
             boolean isTemporary = text.startsWith("temp-queue://") || text.startsWith("temp-topic://");
-            Address address = address("replyTo", isTemporary ? text.substring("temp-".length()) : text);
+            Address address = LineFields.address("replyTo", isTemporary ? text.substring("temp-".length()) : text);
             DestinationKind temporary =
                     address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
             out.putByte((isTemporary ? temporary : address.kind()).number()).putShortString(address.name());
@@ -226,9 +247,31 @@ public final class LineParser {
         }
     }
 
-    private static Trail trail(Map<String, Object> json) {
-        LineFields fields = new LineFields(json, TRAIL_FIELDS);
-        Address origin = address("origin", fields.text("origin").orElse(""));
+    private static List<SubscriptionRef> subscriptions(LineFields fields) {
+        List<SubscriptionRef> all = new ArrayList<>();
+        subscription(fields).ifPresent(all::add);
+        for (Map<String, Object> each : fields.objects("subscriptions")) {
+            all.add(subscription(new LineFields(each, List.of("subscription", "clientId")))
+                    .orElseThrow(() -> LineFields.mustBe("subscriptions", "objects with a 'subscription'")));
+        }
+        if (all.isEmpty() && fields.get("subscriptions") != null)
+            throw LineFields.mustBe("subscriptions", "left out to mean all, or replaced by 'consumed' to mean none");
+        return all;
+    }
+
+    private static Optional<SubscriptionRef> subscription(LineFields fields) {
+        return fields.text("subscription")
+                .filter(name -> !name.isEmpty())
+                .map(name -> new SubscriptionRef(name, fields.text("clientId")));
+    }
+
+    private static Optional<SubscriptionRef> deadLetteredBy(LineFields trail) {
+        boolean exists = trail.address("origin").isTopic() && !trail.flag("orphaned").orElse(false);
+        return exists ? subscription(trail) : Optional.empty();
+    }
+
+    private static Trail trail(LineFields fields) {
+        Address origin = fields.address("origin");
         return new Trail(
                 origin.kind(),
                 origin.name(),
@@ -247,15 +290,6 @@ public final class LineParser {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'id' must be a LarchMQ message ID such as ID:1f3a9c-42, or be left out", e);
-        }
-    }
-
-    private static Address address(String field, String text) {
-        try {
-            return Address.parse(text);
-        } catch (AdminException e) {
-            throw new IllegalArgumentException(
-                    "'" + field + "' is invalid: " + e.problem().message(), e);
         }
     }
 }

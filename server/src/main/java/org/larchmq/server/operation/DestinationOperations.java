@@ -83,7 +83,7 @@ public final class DestinationOperations {
                 changing(
                                 "destination set",
                                 "Change a destination setting at run time. It applies from the next message and survives restarts.")
-                        .with(PATTERN, SETTING, VALUE)
+                        .with(PATTERN, SETTING, VALUE, Parameter.DRY_RUN)
                         .does(DestinationOperations::set),
                 changing("destination unset", "Remove a run-time setting.")
                         .with(PATTERN, ANY_SETTING)
@@ -136,8 +136,11 @@ public final class DestinationOperations {
 
     private static Outcome set(Call call) {
         String pattern = SettingPatterns.check(call.get(PATTERN).toString());
-        call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));
-        return Outcome.of("Set " + call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE));
+        call.change(changes -> call.isDryRun()
+                ? changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE))
+                : changes.set(pattern, call.get(SETTING), call.get(VALUE)));
+        return call.outcome(
+                "set", "Set", call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE), 0);
     }
 
     private static Outcome unset(Call call) {

@@ -12,6 +12,7 @@ public final class Operations {
                     MessageOperations.all(),
                     FindOperations.all(),
                     JobOperations.all(),
+                    SubscriptionCreation.all(),
                     ClientOperations.all(),
                     PendingOperations.all(),
                     TransferOperations.all(),

@@ -14,6 +14,7 @@ import org.larchmq.message.DeduplicationId;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.message.Wildcards;
 import org.larchmq.routing.Routes;
 import org.larchmq.routing.Slots;
 import org.larchmq.server.monitor.Address;
@@ -70,6 +71,7 @@ final class ShardedSends {
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         Map<String, Object> result = new HashMap<>();
+        Map<String, Long> counts = new HashMap<>(Map.of("withoutReceiver", 0L, "withoutOrigin", 0L));
         long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;
@@ -80,6 +82,11 @@ final class ShardedSends {
                 result.put("rejection", e.getMessage()); // the shard has not taken the call
                 break;
             }
+            for (var count : counts.entrySet()) {
+                // a shard that still runs release 0.3 does not count
+                if (result.get(count.getKey()) instanceof Long more) count.setValue(count.getValue() + more);
+            }
+            result.putAll(counts);
             long imported = start + Totals.number(result, "imported");
             result.put("imported", imported);
             if (imported < end || System.nanoTime() - began > IMPORT_NANOS) break;
@@ -87,14 +94,13 @@ final class ShardedSends {
         return result;
     }
 
-    /** A dead letter goes to the shard of its origin, where it can be redriven. */
+    /** A dead letter goes to the shard of its origin, where it can be redriven, and so does the message of a pattern. */
     private static String owner(Routes routes, ImportedMessage message) {
         Trail trail = message.trail();
-        String name =
-                trail != null && !message.isTopic() && routes.localQueues().contains(message.name())
-                        ? trail.originName()
-                        : message.name();
-        return owner(routes, name, message.content());
+        boolean followsOrigin = message.isTopic()
+                ? message.namesHolders() && Wildcards.isPattern(message.name())
+                : routes.localQueues().contains(message.name());
+        return owner(routes, trail != null && followsOrigin ? trail.originName() : message.name(), message.content());
     }
 
     /** As in the client, messages with neither a group nor a deduplication id share one slot, so that they stay in order. */

@@ -15,6 +15,7 @@ import org.larchmq.broker.session.MessageFilter;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.broker.session.Views.SubscriptionId;
 import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -54,8 +55,9 @@ public final class TransferOperations {
                     Protocol.PART_BYTES / 3 * 4)
             .or("");
 
-    /** A message in its stored encoding, without the body if that is large. */
-    public record EncodedMessage(MessageView message, byte[] base64) {}
+    /** A message in its stored encoding, without the body if that is large. See {@link StoredView} for the rest. */
+    public record EncodedMessage(
+            MessageView message, byte[] base64, long loggedBefore, Optional<SubscriptionId> deadLetteredBy) {}
 
     /** A part of a large body. */
     public record DelayedPart(byte[] base64) {}
@@ -104,7 +106,10 @@ public final class TransferOperations {
             Page<StoredView> slice = slice(call, next, call.limit() - items.size());
             for (StoredView stored : slice.items()) {
                 items.add(new EncodedMessage(
-                        new MessageReader(stored).view(), stored.encoded().array()));
+                        new MessageReader(stored).view(),
+                        stored.encoded().array(),
+                        stored.loggedBefore(),
+                        stored.deadLetteredBy()));
                 bytes += stored.encoded().limit();
             }
             next = slice.next();

@@ -33,10 +33,15 @@ public final class MessageCursor {
     private final PageCursor pages;
 
     /**
-     * @param state  the message as {@code message browse} lists it
+     * @param stored the item of {@code message read}
      * @param fields see {@link LineFormatter}
      */
-    public record Item(Map<String, Object> state, Map<String, @Nullable Object> fields) {}
+    public record Item(Map<String, Object> stored, Map<String, @Nullable Object> fields) {
+        /** The message as {@code message browse} lists it. */
+        public Map<String, Object> state() {
+            return Json.object(stored.get("message"));
+        }
+    }
 
     /**
      * @param source  the arguments of {@code message read} that say where the messages are
@@ -59,24 +64,43 @@ public final class MessageCursor {
         this.pages = new PageCursor(client, "message read", arguments);
     }
 
+    MessageCursor withPagesOf(int messages) {
+        pages.limitPages(messages);
+        return this;
+    }
+
     /** Returns null at the end. */
     public @Nullable Item next() throws IOException {
-        for (var item = pages.next(); item != null; item = pages.next()) {
-            Map<String, Object> state = Json.object(item.get("message"));
-            ByteBuffer head = ByteBuffer.wrap(bytes(item));
-            byte[] body = MessageLayout.isLarge(head, 0)
-                    ? download(state)
-                    : Arrays.copyOfRange(head.array(), MessageLayout.bodyAt(head, 0), head.limit());
-            if (body == null) continue;
-            try {
-                if (MessageLayout.isCompressed(head, 0)) body = decompress(MessageLayout.compression(head, 0), body);
-                return new Item(state, LineFormatter.fields(head, body, typed));
-            } catch (ProtocolException e) {
-                skipped.accept("Skipped the malformed message " + state.get("id") + " of " + source.get("queue") + ": "
-                        + e.getMessage());
-            }
+        for (var stored = nextStored(); stored != null; stored = nextStored()) {
+            Item message = decode(stored);
+            if (message != null) return message;
         }
         return null;
+    }
+
+    /** Like {@link #next}, but leaves it to the caller to {@link #decode} the message. */
+    @Nullable
+    Map<String, Object> nextStored() throws IOException {
+        return pages.next();
+    }
+
+    /** Returns null if the message is malformed, or has left the source meanwhile. */
+    @Nullable
+    Item decode(Map<String, Object> stored) throws IOException {
+        Map<String, Object> state = Json.object(stored.get("message"));
+        ByteBuffer head = ByteBuffer.wrap(bytes(stored));
+        byte[] body = MessageLayout.isLarge(head, 0)
+                ? download(state)
+                : Arrays.copyOfRange(head.array(), MessageLayout.bodyAt(head, 0), head.limit());
+        if (body == null) return null;
+        try {
+            if (MessageLayout.isCompressed(head, 0)) body = decompress(MessageLayout.compression(head, 0), body);
+            return new Item(stored, LineFormatter.fields(head, body, typed));
+        } catch (ProtocolException e) {
+            skipped.accept("Skipped the malformed message " + state.get("id") + " of " + source.get("queue") + ": "
+                    + e.getMessage());
+            return null;
+        }
     }
 
     /** Returns null if the message has left the source meanwhile. */

@@ -3,12 +3,12 @@ package org.larchmq.server.transfer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.state.Destination;
@@ -48,14 +48,31 @@ public final class PageCursor {
     /** The browse arguments for each backlog of a destination: the queue itself, or each durable subscription. */
     public static List<Map<String, Object>> backlogs(AdminClient client, Address address) throws IOException {
         if (!address.isTopic()) return List.of(Map.of("queue", address));
-        return new PageCursor(client, "subscription list", Map.of("destination", address))
-                .remaining().stream()
-                        .filter(item -> Boolean.TRUE.equals(item.get("durable")))
-                        .map(item -> Json.of(
-                                "queue", address, "subscription", item.get("name"), "client", item.get("client")))
-                        .distinct()
-                        .sorted(Comparator.comparing(Object::toString))
-                        .toList();
+        return durableSubscriptions(client, address).stream()
+                .map(item -> Json.of("queue", address, "subscription", item.get("name"), "client", item.get("client")))
+                .toList();
+    }
+
+    /** The rows of {@code subscription list}, by name and client id. */
+    static List<Map<String, Object>> durableSubscriptions(AdminClient client, Address address) throws IOException {
+        if (!address.isTopic()) return List.of();
+        Map<String, Map<String, Object>> sorted = new TreeMap<>();
+        for (var row : new PageCursor(client, "subscription list", Map.of("destination", address)).remaining()) {
+            if (Boolean.TRUE.equals(row.get("durable"))) sorted.put(row.get("name") + "\n" + row.get("client"), row);
+        }
+        return List.copyOf(sorted.values());
+    }
+
+    /** The effective settings of a destination, which need not exist. */
+    static Map<String, String> settings(AdminClient client, Address address) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        for (var row : new PageCursor(client, "destination settings", Map.of("destination", address)).remaining())
+            values.put(String.valueOf(row.get("name")), String.valueOf(row.get("value")));
+        return values;
+    }
+
+    void limitPages(int items) {
+        arguments.put("limit", Math.min(PAGE_ITEMS, items));
     }
 
     /** Returns null at the end. */
@@ -72,7 +89,7 @@ public final class PageCursor {
         return page.next();
     }
 
-    private List<Map<String, Object>> remaining() throws IOException {
+    List<Map<String, Object>> remaining() throws IOException {
         List<Map<String, Object>> items = new ArrayList<>();
         for (var item = next(); item != null; item = next()) items.add(item);
         return items;

@@ -103,26 +103,21 @@ class ExportImportTest {
             shop.subscribe("prices.eur", "second");
             shop.giveUp("payments", 2, "no funds");
         }
-        Path file = export(broker);
+        Path file = export(broker, "--no-definitions");
 
         try (var target = new AdministeredBroker(directory.resolve("target")).start();
                 Shop shop = new Shop(target.port())) {
             assertThat(target.larchmq("import", file.toString()).err()).contains("line 3: ", "nothing was imported");
             assertThat(target.items("destination list")).isEmpty();
-            for (String name : List.of("first", "second"))
-                shop.context
-                        .createSharedDurableConsumer(shop.context.createTopic("prices.eur"), name)
-                        .close();
+
+            ok(target.larchmq("import", export(broker).toString()));
+
             JMSConsumer all = shop.context.createSharedDurableConsumer(shop.context.createTopic("prices.>"), "all");
-
-            ok(target.larchmq("import", file.toString()));
-
             assertThat(target.items("subscription list"))
                     .map(each -> each.get("name") + "=" + each.get("lag"))
                     .containsExactlyInAnyOrder("first=2", "second=1", "all=1");
             assertThat(all.receive(60_000).getJMSDestination()).hasToString("topic://prices.eur");
             assertThat(target.call("message dead")).isEqualTo(broker.call("message dead"));
-            target.call("destination create", "destination", "payments");
             ok(target.larchmq("message", "redrive", "DLQ", "--yes"));
             assertThat(target.unsettled("payments")).isEqualTo(2);
         }
@@ -138,7 +133,7 @@ class ExportImportTest {
         ok(broker.larchmq("import", file));
         ok(broker.larchmq("import", file, "--to=second"));
 
-        assertThat(Files.readAllLines(export(broker)).stream().map(each -> each.contains("ID:payment-1")))
+        assertThat(Files.readAllLines(export(broker, "first", "second")).stream().map(each -> each.contains("ID:payment-1")))
                 .containsExactly(true, true);
     }
 
@@ -239,15 +234,31 @@ class ExportImportTest {
                 directory.resolve("many"), Collections.nCopies(count, "{\"body\":\"" + "x".repeat(1_000) + "\"}"));
         Path exported = directory.resolve("exported");
 
-        inSmallHeap(file, directory.resolve("summary"), "import", "-", "--to=orders");
-        inSmallHeap(file, exported, "export", "orders");
+        inSmallHeap(ExitCodes.OK, file, directory.resolve("summary"), "import", "-", "--to=orders");
+        inSmallHeap(ExitCodes.OK, file, exported, "export", "orders");
 
         try (Stream<String> lines = Files.lines(exported)) {
             assertThat(lines.count()).isEqualTo(count);
         }
     }
 
-    private void inSmallHeap(Path in, Path out, String... words) throws Exception {
+    @Test
+    @Tag("slow")
+    void linesThatDoNotFitTheHeapAreRefusedWithTheirLimit() throws Exception {
+        Path file = Files.write(
+                directory.resolve("huge"),
+                List.of(
+                        "{\"body\":\"" + "x".repeat(40 << 20) + "\"}",
+                        "{\"body\":\"" + "x".repeat(3 << 20) + "\"}",
+                        "{\"body\":[" + "[],".repeat(500_000) + "[]]}"));
+
+        assertThat(inSmallHeap(ExitCodes.USAGE, file, directory.resolve("summary"), "import", "-", "--to=orders"))
+                .containsSubsequence(
+                        "line 1: ", "exceeds limits.maxMessage", "line 2: ", "-Xmx1g", "line 3: ", "more than 200000");
+    }
+
+    /** Returns what the command has written to standard error. */
+    private String inSmallHeap(int exitCode, Path in, Path out, String... words) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx24m",
@@ -261,7 +272,8 @@ class ExportImportTest {
         try (var process = LarchProcess.start(
                 directory,
                 new ProcessBuilder(command).redirectInput(in.toFile()).redirectOutput(out.toFile()))) {
-            assertThat(process.awaitExit()).as(process::errors).isZero();
+            assertThat(process.awaitExit()).as(process::errors).isEqualTo(exitCode);
+            return process.errors();
         }
     }
 

@@ -272,6 +272,8 @@ class ContractTest {
     private void clients() {
         assertThat(first("subscription/list")).containsEntry("lag", 1L);
         ok("subscription/delete", "name", "eu");
+        ok("subscription/create", "topic", "prices.>", "name", "all", "kind", "group");
+        assertThat(first("subscription/list")).containsEntry("wildcard", true).containsEntry("consumerGroup", true);
         shop.context.createConsumer(shop.context.createQueue("orders"));
         Object id = first("consumer/list", "destination", "orders").get("connection");
         assertThat(first("connection/list").get("version")).asString().containsIgnoringCase("larchmq");

@@ -262,6 +262,29 @@ class ShardedOperationsTest {
     }
 
     @Test
+    void subscriptionsAndTheirHistoryAreExportedAndImportedOverShards() throws IOException {
+        run("destination set topic://keyed.rates.> retention.time 1d");
+        List<String> names = List.of("one", "two", "any");
+        for (String name : names)
+            run("subscription create", name.equals("any") ? "keyed.rates.*" : "keyed.rates.eur", name);
+        fill("topic://keyed.rates.eur");
+        run("destination purge topic://keyed.rates.eur --subscription one --shard b --yes");
+        Path before = directory.resolve("rates-before.jsonl");
+        Path after = directory.resolve("rates-after.jsonl");
+        String export = "export topic://keyed.rates.eur topic://keyed.rates.* --definitions --history --file";
+        run(export, before);
+        for (String name : names) run("subscription delete --yes", name);
+        run("destination delete topic://keyed.rates.eur --yes");
+        call("destination/delete", "destination", "topic://keyed.rates.*");
+
+        assertThat(run("import", before)).contains("Imported " + 2 * MESSAGES + " messages, and 5 definitions");
+
+        run(export, after);
+        assertThat(after).hasSameTextualContentAs(before);
+        for (String name : names) run("subscription delete --yes", name);
+    }
+
+    @Test
     void usersAndSettingsTakeEffectOnEveryShardBeforeTheCallReturns() throws IOException {
         run("destination create billing.paused");
         run("role add clerk");

@@ -46,7 +46,7 @@ class OperationMatrixTest {
             operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
             operator | browse       | message read, schedule show, schedule part
-            operator |              | message import
+            operator |              | message import, subscription create
             operator | consume      | message delete
             operator | consume,send | message move
             operator | browse,send  | message copy

@@ -1,0 +1,98 @@
+package org.larchmq.server.transfer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.Wildcards;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.transfer.Definition.Setting;
+
+/**
+ * The definitions of some destinations, in an order in which they can be applied.
+ *
+ * @param afterMessages the limits, which a backlog may exceed: a limit can be lowered, and dead letters ignore it
+ */
+@NullMarked
+record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterMessages) {
+    /** @param isWholeBroker whether to include the settings that match none of the destinations */
+    static DefinitionExport read(
+            AdminClient client, List<Address> destinations, boolean isWholeBroker, Set<Address> withRetention)
+            throws IOException {
+        List<Setting> settings = runTimeSettings(client).stream()
+                .filter(each -> isWholeBroker || destinations.stream().anyMatch(address -> applies(each, address)))
+                // the broker accepts some settings of a dead-letter queue only when it has one of its own
+                .sorted(Comparator.comparing(
+                                (Setting each) -> !each.name().equals(DestinationSettings.DEAD_LETTER_QUEUE.name()))
+                        .thenComparing(Setting::toString))
+                .toList();
+        List<Definition> before = new ArrayList<>();
+        List<Definition> after = new ArrayList<>();
+        settings.forEach(each -> (each.name().startsWith("limit.") ? after : before).add(each));
+        for (Address address : destinations) {
+            if (withRetention.contains(address)) before.addAll(otherRetention(client, address, settings));
+            // a pattern comes with its subscriptions
+            if (!isPattern(address)) before.add(new Definition.Destination(address));
+            for (Map<String, Object> row : PageCursor.durableSubscriptions(client, address))
+                before.add(subscription(address, row));
+        }
+        return new DefinitionExport(before, after);
+    }
+
+    static List<Setting> runTimeSettings(AdminClient client) throws IOException {
+        return new PageCursor(client, "destination settings", Map.of())
+                .remaining().stream()
+                        .map(row -> new Setting(
+                                Address.parse(text(row, "origin")), text(row, "name"), text(row, "value"), false))
+                        .toList();
+    }
+
+    static boolean applies(Setting setting, Address address) {
+        return DestinationPattern.parse(setting.pattern().toString()).matches(address.isTopic(), address.name());
+    }
+
+    /** Retention from the configuration file or a protocol's default, without which the history could not be imported. */
+    private static List<Setting> otherRetention(AdminClient client, Address address, List<Setting> runTime)
+            throws IOException {
+        Map<String, String> effective = PageCursor.settings(client, address);
+        return Stream.of(DestinationSettings.RETENTION_TIME, DestinationSettings.RETENTION_SIZE)
+                .filter(setting -> !setting.defaultText().equals(effective.get(setting.name())))
+                .map(setting -> new Setting(address, setting.name(), String.valueOf(effective.get(setting.name())), true))
+                .filter(found -> runTime.stream()
+                        .noneMatch(each -> each.name().equals(found.name())
+                                && each.value().equals(found.value())
+                                && applies(each, address)))
+                .toList();
+    }
+
+    private static boolean isPattern(Address address) {
+        return address.isTopic() && Wildcards.isPattern(address.name());
+    }
+
+    private static Definition subscription(Address topic, Map<String, Object> row) {
+        String kind = isSet(row, "shared") ? "shared" : "unshared";
+        return new Definition.Subscription(
+                topic,
+                text(row, "name"),
+                text(row, "client"),
+                isSet(row, "consumerGroup") ? "group" : kind,
+                text(row, "selector"),
+                isSet(row, "noLocal"),
+                isPattern(topic) && Boolean.FALSE.equals(row.get("wildcard")));
+    }
+
+    private static String text(Map<String, Object> row, String name) {
+        return String.valueOf(row.get(name));
+    }
+
+    private static boolean isSet(Map<String, Object> row, String name) {
+        return Boolean.TRUE.equals(row.get(name));
+    }
+}

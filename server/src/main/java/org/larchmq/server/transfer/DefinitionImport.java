@@ -1,0 +1,128 @@
+package org.larchmq.server.transfer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
+import org.larchmq.broker.settings.DestinationSetting;
+import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.transfer.Definition.Setting;
+import org.larchmq.server.transfer.Definition.Subscription;
+
+/**
+ * Checks or applies the definitions of one pass over a file. It only adds: replacing a subscription or shortening a retention
+ * would delete messages.
+ */
+@NullMarked
+final class DefinitionImport {
+    private final AdminClient client;
+    private final boolean isDryRun;
+    private final Consumer<String> warnings;
+    private final Map<List<String>, Subscription> subscriptionsById = new HashMap<>();
+    private final Map<List<Object>, List<Subscription>> subscriptionsByTopicAndName = new HashMap<>();
+    private final List<Setting> addedSettings = new ArrayList<>();
+    private @Nullable Map<List<Object>, String> runTimeValues;
+
+    DefinitionImport(AdminClient client, boolean isDryRun, Consumer<String> warnings) {
+        this.client = client;
+        this.isDryRun = isDryRun;
+        this.warnings = warnings;
+    }
+
+    /** Whether a line so far defines this subscription, which a dry run does not create. */
+    boolean defines(Address topic, SubscriptionRef named) {
+        long matches = subscriptionsByTopicAndName.getOrDefault(List.of(topic, named.name()), List.of()).stream()
+                .filter(each -> named.clientId().map(each.clientId()::equals).orElse(true))
+                .count();
+        if (matches > 1)
+            throw new IllegalArgumentException("several clients have a subscription '" + named.name() + "'; add 'clientId'");
+        return matches == 1;
+    }
+
+    /** @throws IllegalArgumentException or an {@code AdminException} if it is invalid */
+    void add(Definition definition) throws IOException {
+        if (definition instanceof Setting setting) set(setting);
+        else if (definition instanceof Subscription subscription) subscribe(subscription);
+        else create(((Definition.Destination) definition).address());
+    }
+
+    private void create(Address address) throws IOException {
+        if (!isDryRun) {
+            client.call("destination create", Map.of("destination", address.toString()));
+            return;
+        }
+        String line = Json.text(Map.of("destination", address.toString()));
+        Object rejection = client.call("message import", Map.of("lines", line, "dryRun", true))
+                .get("rejection");
+        if (!"".equals(rejection)) throw new IllegalArgumentException(String.valueOf(rejection));
+    }
+
+    private void subscribe(Subscription wanted) throws IOException {
+        Subscription earlier = subscriptionsById.putIfAbsent(List.of(wanted.clientId(), wanted.name()), wanted);
+        if (wanted.equals(earlier)) return;
+        if (earlier != null)
+            throw new IllegalArgumentException("an earlier line defines subscription '" + wanted.name() + "' differently");
+        subscriptionsByTopicAndName
+                .computeIfAbsent(List.of(wanted.topic(), wanted.name()), key -> new ArrayList<>())
+                .add(wanted);
+        var arguments = Json.of("topic", wanted.topic().toString(), "name", wanted.name(), "client", wanted.clientId());
+        arguments.putAll(Json.of("kind", wanted.kind(), "selector", wanted.selector(), "noLocal", wanted.noLocal()));
+        arguments.putAll(Json.of("literal", wanted.literal(), "dryRun", isDryRun));
+        client.call("subscription create", arguments);
+    }
+
+    private void set(Setting wanted) throws IOException {
+        DestinationSetting<?> setting = DestinationSettings.find(wanted.name());
+        String value = setting.canonical(wanted.value());
+        List<Object> key = List.of(wanted.pattern(), wanted.name());
+        String existing = runTimeValues().get(key);
+        if (existing != null && !existing.equals(value) && !wanted.isFallback()) {
+            warnings.accept("Kept " + wanted.name() + "=" + existing + " of " + wanted.pattern() + "; the file has "
+                    + value + ", which 'larchmq destination set' would apply");
+        }
+        if (existing != null || (wanted.isFallback() && hasValue(wanted.pattern(), setting))) return;
+        if (!isDryRun || !dependsOnAddedSetting(wanted)) {
+            var arguments = Json.of("destination", wanted.pattern().toString(), "setting", wanted.name());
+            arguments.putAll(Json.of("value", value, "dryRun", isDryRun));
+            client.call("destination set", arguments);
+        }
+        runTimeValues().put(key, value);
+        addedSettings.add(wanted);
+    }
+
+    private boolean hasValue(Address address, DestinationSetting<?> setting) throws IOException {
+        return !setting.defaultText().equals(PageCursor.settings(client, address).get(setting.name()));
+    }
+
+    /** The broker refuses maxDeliveries for a queue that is its own dead-letter queue, which a dry run does not change. */
+    private boolean dependsOnAddedSetting(Setting wanted) {
+        return wanted.name().equals(DestinationSettings.MAX_DELIVERIES.name())
+                && addedValue(wanted.pattern(), DestinationSettings.DEAD_LETTER_QUEUE)
+                        .isPresent();
+    }
+
+    /** Returns the last of the lines so far that gives a destination this setting. */
+    Optional<Setting> addedValue(Address address, DestinationSetting<?> setting) {
+        return addedSettings.stream()
+                .filter(each -> each.name().equals(setting.name()) && DefinitionExport.applies(each, address))
+                .reduce((earlier, later) -> later);
+    }
+
+    private Map<List<Object>, String> runTimeValues() throws IOException {
+        if (runTimeValues == null) {
+            runTimeValues = new HashMap<>();
+            for (Setting each : DefinitionExport.runTimeSettings(client))
+                runTimeValues.put(List.of(each.pattern(), each.name()), each.value());
+        }
+        return runTimeValues;
+    }
+}

@@ -1,0 +1,128 @@
+package org.larchmq.server.transfer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.ImportedMessage;
+import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
+import org.larchmq.message.Units;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.LineParser;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
+import org.larchmq.server.process.AdminClient;
+
+/** The pass that changes nothing. The broker judges every line, without its body, by the rules by which it would store it. */
+@NullMarked
+final class ImportCheck extends ImportPass {
+    private static final int MAX_REPORTED_ERRORS = 20;
+
+    private final AdminClient client;
+    private final long maxMessageBytes;
+    private final DefinitionImport definitions;
+    private final @Nullable CapacityForecast capacity;
+    private final NavigableMap<Long, String> firstErrors = new TreeMap<>();
+    private long invalid;
+
+    ImportCheck(
+            AdminClient client,
+            @Nullable Address target,
+            long maxMessageBytes,
+            boolean checksCapacity,
+            Consumer<String> warnings)
+            throws IOException {
+        super(target);
+        this.client = client;
+        this.maxMessageBytes = maxMessageBytes;
+        this.definitions = new DefinitionImport(client, true, warnings);
+        this.capacity = checksCapacity ? new CapacityForecast(client, definitions) : null;
+    }
+
+    /** The reasons by line number. */
+    Map<Long, String> firstErrors() {
+        return firstErrors;
+    }
+
+    long invalidLines() {
+        return invalid;
+    }
+
+    /** Each rejection costs a request, so the broker is no longer asked once there are enough errors to report. */
+    boolean hasStoppedAsking() {
+        return invalid > MAX_REPORTED_ERRORS;
+    }
+
+    @Override
+    public void invalid(long number, String reason) {
+        invalid++;
+        firstErrors.put(number, reason);
+        if (firstErrors.size() > MAX_REPORTED_ERRORS) firstErrors.pollLastEntry();
+    }
+
+    @Override
+    void define(long number, Map<String, Object> line) throws IOException {
+        try {
+            Definition definition = Definition.parse(line);
+            definitions.add(definition);
+            if (capacity == null) return;
+            if (definition instanceof Definition.Destination created) capacity.create(created.address());
+            if (definition instanceof Definition.Subscription created) capacity.create(created.topic());
+        } catch (IllegalArgumentException e) {
+            invalid(number, String.valueOf(e.getMessage()));
+        } catch (AdminException e) {
+            if (!List.of(AdminError.BAD_REQUEST, AdminError.CONFLICT, AdminError.NOT_FOUND, AdminError.NO_ROOM)
+                    .contains(e.error())) throw e;
+            invalid(number, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    void message(long number, Map<String, Object> line) throws IOException {
+        Pending head;
+        try {
+            ImportedMessage message = LineParser.parse(line, false);
+            if (message.content().size() > maxMessageBytes) {
+                throw new IllegalArgumentException("the message of " + message.content().size()
+                        + " bytes exceeds limits.maxMessage (" + Units.size(maxMessageBytes) + ")");
+            }
+            Map<String, Object> fields = LineParser.withoutBody(line);
+            if (sizeBytes(pending(number, fields, message)) > BATCH_BYTES)
+                throw new IllegalArgumentException("headers and properties exceed " + Units.size(BATCH_BYTES) + " of JSON");
+            leaveOutDefinedSubscriptions(message, fields);
+            head = pending(number, fields, message);
+            if (capacity != null) capacity.add(message);
+        } catch (IllegalArgumentException e) {
+            invalid(number, String.valueOf(e.getMessage()));
+            return;
+        }
+        if (!hasStoppedAsking()) add(head);
+    }
+
+    private void leaveOutDefinedSubscriptions(ImportedMessage message, Map<String, Object> fields) {
+        List<Map<String, Object>> others = new ArrayList<>();
+        for (SubscriptionRef named : message.subscriptions()) {
+            if (definitions.defines(new Address(true, message.name()), named)) continue;
+            Map<String, Object> other = Json.of("subscription", named.name());
+            named.clientId().ifPresent(id -> other.put("clientId", id));
+            others.add(other);
+        }
+        if (others.size() == message.subscriptions().size()) return;
+        fields.keySet().removeAll(List.of("subscription", "clientId", "subscriptions"));
+        if (others.isEmpty()) fields.put("consumed", true);
+        else fields.put("subscriptions", others);
+    }
+
+    @Override
+    Map<String, Object> send(List<Pending> lines, Map<String, Object> arguments) throws IOException {
+        if (hasStoppedAsking()) return Json.of("imported", (long) lines.size(), "rejection", "");
+        arguments.put("dryRun", true);
+        return client.call(OPERATION, arguments);
+    }
+}
