@@ -1,0 +1,204 @@
+package org.larchmq.server.roundtrip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.larchmq.server.roundtrip.SeededContents.until;
+
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
+import jakarta.jms.Topic;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.assertj.core.api.Assertions;
+import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.process.AdminClient;
+import org.larchmq.server.transfer.MessageCursor;
+import org.larchmq.server.transfer.MessageCursor.Item;
+import org.larchmq.server.transfer.PageCursor;
+
+/** What a user sees of a broker that {@link SeededContents} has filled, as a list of facts. */
+final class Observation {
+    /** The kinds of facts that some operation is documented not to keep. */
+    enum Aspect {
+        SETTINGS,
+        NON_PERSISTENT_MESSAGES,
+        STORE_TIMES,
+        DELIVERY_COUNTS,
+        UNDECIDED_TRANSACTIONS,
+        DEDUPLICATION_WINDOWS
+    }
+
+    private record Fact(String text, Set<Aspect> aspects) {}
+
+    private final AdministeredBroker broker;
+    private final AdminClient client;
+    private final List<Fact> facts = new ArrayList<>();
+
+    private Observation(AdministeredBroker broker) {
+        this.broker = broker;
+        this.client = broker.client(broker.owner);
+    }
+
+    /** Changes nothing. */
+    static Observation ofState(AdministeredBroker broker) throws IOException {
+        Observation seen = new Observation(broker);
+        seen.readState();
+        return seen;
+    }
+
+    /** Resends, redrives, releases the delayed messages, consumes everything, and replays it. The facts have no IDs or times. */
+    static Observation ofUse(AdministeredBroker broker) throws Exception {
+        Observation seen = new Observation(broker);
+        seen.use();
+        return seen;
+    }
+
+    List<String> without(Set<Aspect> lost) {
+        return facts.stream()
+                .filter(fact -> fact.aspects().stream().noneMatch(lost::contains))
+                .map(Fact::text)
+                .toList();
+    }
+
+    private void add(String text, Aspect... aspects) {
+        facts.add(new Fact(text, Set.of(aspects)));
+    }
+
+    private void addAbout(Object label, String text, Aspect... aspects) {
+        List<Aspect> all = new ArrayList<>(List.of(aspects));
+        if (label.toString().startsWith(SeededContents.NON_PERSISTENT)) all.add(Aspect.NON_PERSISTENT_MESSAGES);
+        add(label + " " + text, all.toArray(Aspect[]::new));
+    }
+
+    private void readState() throws IOException {
+        for (Address address : destinations()) {
+            add(address.toString());
+            for (Map<String, Object> setting : broker.items("destination settings", "destination", address))
+                add(address + " " + setting.get("name") + "=" + setting.get("value"), Aspect.SETTINGS);
+            List<Map<String, Object>> sources = new ArrayList<>(PageCursor.backlogs(client, address));
+            sources.add(Json.of("queue", address, "delayed", true));
+            for (Map<String, Object> range : broker.items("destination retention", "destination", address)) {
+                add(address + " retains " + range.get("messages"));
+                add(address + " retains since " + range.get("since"), Aspect.STORE_TIMES);
+                sources.add(Json.of("queue", address, "retained", true));
+            }
+            for (Map<String, Object> source : sources) readMessages(source);
+        }
+        add("settings for later " + broker.items("destination settings", "destination", "not.yet.used"));
+        for (Map<String, Object> each : subscriptions()) {
+            each.keySet().removeAll(List.of("lag", "lagSeconds"));
+            add(each.toString());
+        }
+        for (Map<String, Object> each : broker.items("transactions list"))
+            add(each.get("id") + " " + each.get("state"), Aspect.UNDECIDED_TRANSACTIONS);
+    }
+
+    private void readMessages(Map<String, Object> source) throws IOException {
+        for (Item message : read(source)) {
+            Map<String, Object> fields = message.fields();
+            Object label = Json.object(fields.get("properties")).get(SeededContents.LABEL);
+            fields.put("body", Json.text(fields.get("body")).hashCode());
+            Map<String, Object> state = message.state();
+            // 'consumed' follows from the backlogs, and lags in a topic until its selectors have swept the message
+            addAbout(label, source + Json.text(fields) + state.get("trail") + state.get("retained"));
+            addAbout(label, source + " deliveries " + state.get("deliveries"), Aspect.DELIVERY_COUNTS);
+            // a message in memory has no store time of its own
+            if (Boolean.TRUE.equals(fields.get("persistent")))
+                addAbout(label, source + " stored " + state.get("time"), Aspect.STORE_TIMES);
+        }
+    }
+
+    private void use() throws Exception {
+        long payments = broker.unsettled(SeededContents.PAYMENTS);
+        try (JMSContext context = SeededContents.connect(broker, "")) {
+            for (String id : SeededContents.PAYMENT_IDS) SeededContents.pay(context, id);
+            context.commit();
+        }
+        add("resends stored: " + (broker.unsettled(SeededContents.PAYMENTS) - payments), Aspect.DEDUPLICATION_WINDOWS);
+
+        Object job = Json.object(broker.call("message redrive", "queue", "DLQ").get("job")).get("id");
+        assertThat(broker.call("job show", "id", job, "wait", 10)).containsEntry("failed", 0L);
+        for (Map<String, Object> delayed : broker.items("schedule list")) {
+            broker.call("schedule move", "id", delayed.get("id"), "due", Instant.now());
+            until(() -> broker.items("schedule list").stream()
+                    .noneMatch(each -> each.get("id").equals(delayed.get("id"))));
+        }
+        for (String queue : List.of("orders", "ledger")) {
+            try (JMSContext context = SeededContents.connect(broker, "")) {
+                consumeAndReplay(
+                        Json.of("queue", queue), context, () -> context.createConsumer(context.createQueue(queue)));
+            }
+        }
+        for (Map<String, Object> each : subscriptions()) consumeAndReplay(each);
+    }
+
+    private void consumeAndReplay(Map<String, Object> subscription) throws Exception {
+        String name = (String) subscription.get("name");
+        String selector = (String) subscription.get("selector");
+        String address = (String) subscription.get("destination");
+        try (JMSContext context = SeededContents.connect(broker, (String) subscription.get("client"))) {
+            Topic topic = context.createTopic(Address.parse(address).name());
+            consumeAndReplay(
+                    Json.of("queue", address, "subscription", name, "client", subscription.get("client")),
+                    context,
+                    () -> (Boolean) subscription.get("shared")
+                            ? context.createSharedDurableConsumer(topic, name, selector)
+                            : context.createDurableConsumer(topic, name, selector, (Boolean) subscription.get("noLocal")));
+        }
+    }
+
+    private void consumeAndReplay(Map<String, Object> source, JMSContext context, Supplier<JMSConsumer> consumer)
+            throws Exception {
+        consume("delivered", source, context, consumer);
+        if (broker.items("destination retention", "destination", source.get("queue")).isEmpty()) return;
+        Map<String, Object> seek = Json.of("destination", source.get("queue"), "to", "beginning");
+        seek.putAll(source);
+        seek.remove("queue");
+        until(() -> broker.items("consumer list").isEmpty());
+        client.call("seek", seek);
+        consume("replayed", source, context, consumer);
+    }
+
+    private void consume(String verb, Map<String, Object> source, JMSContext context, Supplier<JMSConsumer> consumers)
+            throws Exception {
+        int pending = read(source).size();
+        try (JMSConsumer consumer = consumers.get()) {
+            for (int i = 0; i < pending; i++) {
+                Message message = consumer.receive(60_000);
+                addAbout(
+                        message.getStringProperty(SeededContents.LABEL),
+                        verb + " to " + source + " from " + message.getJMSDestination() + " as "
+                                + message.getClass().getSimpleName());
+            }
+            context.commit();
+        }
+        assertThat(read(source)).as("the rest of %s", source).isEmpty();
+    }
+
+    private List<Item> read(Map<String, Object> source) throws IOException {
+        MessageCursor cursor = new MessageCursor(client, source, Map.of(), true, Assertions::fail);
+        List<Item> messages = new ArrayList<>();
+        for (Item message = cursor.next(); message != null; message = cursor.next()) messages.add(message);
+        return messages;
+    }
+
+    private List<Address> destinations() throws IOException {
+        return PageCursor.destinations(client).stream()
+                .sorted(Comparator.comparing(Address::toString))
+                .toList();
+    }
+
+    private List<Map<String, Object>> subscriptions() throws IOException {
+        return broker.items("subscription list").stream()
+                .sorted(Comparator.comparing(each -> each.get("name") + " " + each.get("client")))
+                .toList();
+    }
+}
