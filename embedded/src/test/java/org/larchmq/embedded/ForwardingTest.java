@@ -103,7 +103,8 @@ class ForwardingTest {
     private static Map<String, Object> headersOf(Message message) throws JMSException {
         Map<String, Object> headers = new HashMap<>();
         Enumeration<?> names = message.getPropertyNames();
-        for (Object name : Collections.list(names)) headers.put((String) name, message.getObjectProperty((String) name));
+        for (Object name : Collections.list(names))
+            headers.put((String) name, message.getObjectProperty((String) name));
         return headers;
     }
 

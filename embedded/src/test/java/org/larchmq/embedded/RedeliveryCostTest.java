@@ -521,6 +521,10 @@ class RedeliveryCostTest {
     }
 
     private static <T> T administer(Function<Administrator, CompletableFuture<T>> request) throws Exception {
-        return broker.inspection().administrator().orElseThrow().submit(request).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        return broker.inspection()
+                .administrator()
+                .orElseThrow()
+                .submit(request)
+                .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -63,7 +63,8 @@ public final class ClassDataArchive implements BeforeAllCallback {
                 data)) {
             broker.awaitReady();
             broker.awaitError("This broker is the leader");
-            assertThat(AdministeredBroker.run("send", "orders", "x", data).err()).isEmpty();
+            assertThat(AdministeredBroker.run("send", "orders", "x", data).err())
+                    .isEmpty();
             assertThat(AdministeredBroker.run("stop", "--force", data).err()).isEmpty();
         }
         return classes;

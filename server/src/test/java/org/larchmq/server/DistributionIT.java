@@ -254,7 +254,8 @@ class DistributionIT {
         builder.directory(directory.toFile());
         builder.environment().putAll(environment);
         // no broker runs long enough to repay the optimizing compiler
-        builder.environment().merge("LARCHMQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1", (given, more) -> given + " " + more);
+        builder.environment()
+                .merge("LARCHMQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1", (given, more) -> given + " " + more);
         return LarchProcess.start(directory, builder);
     }
 

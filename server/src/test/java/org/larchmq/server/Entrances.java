@@ -90,7 +90,8 @@ final class Entrances implements AutoCloseable {
                     new RawGrpcClient(socket, "%QUEUE%" + queue).send(body, properties);
                 }
             }
-            case MESSAGE_SEND -> broker.call("message send", "destination", queue, "text", body, "properties", properties);
+            case MESSAGE_SEND ->
+                broker.call("message send", "destination", queue, "text", body, "properties", properties);
         }
     }
 

@@ -113,7 +113,8 @@ public class LarchTemplate {
         }
         JmsResourceHolder transaction = jmsTransaction();
         if (isWritable) Assert.state(transaction != null, CANNOT_JOIN);
-        // Spring freezes the holder of a listener or a JMS transaction, but not one that JmsTemplate has bound to a scope
+        // Spring freezes the holder of a listener or a JMS transaction, but not one that JmsTemplate has bound to a
+        // scope
         boolean joins = transaction != null && (isWritable || transaction.isFrozen());
         return joins ? sendWithTemplate(messages) : sendAtOnce(messages);
     }

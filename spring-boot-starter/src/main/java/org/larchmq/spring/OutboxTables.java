@@ -137,9 +137,10 @@ final class OutboxTables {
         }
         DataSource found = targetsByDatabase.get(database);
         if (found != null) return found;
-        var unknown = new SQLException("The outbox row is in a database that this application cannot reach, or whose JDBC"
-                + " URL has changed. Make it a target of an AbstractRoutingDataSource, or decide the message with"
-                + " `larchmq transactions`.");
+        var unknown =
+                new SQLException("The outbox row is in a database that this application cannot reach, or whose JDBC"
+                        + " URL has changed. Make it a target of an AbstractRoutingDataSource, or decide the message with"
+                        + " `larchmq transactions`.");
         failures.forEach(unknown::addSuppressed);
         throw unknown;
     }

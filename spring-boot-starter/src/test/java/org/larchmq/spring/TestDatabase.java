@@ -35,7 +35,8 @@ final class TestDatabase implements AutoCloseable {
         String password = System.getenv("LARCHMQ_TEST_DATABASE_PASSWORD");
         String adminUrl = product == Product.POSTGRESQL ? server + "postgres" : server + WITHOUT_TLS;
         new JdbcTemplate(new DriverManagerDataSource(adminUrl, "larchmq", password)).execute("CREATE SCHEMA " + name);
-        pool.setJdbcUrl(product == Product.POSTGRESQL ? adminUrl + "?currentSchema=" + name : server + name + WITHOUT_TLS);
+        pool.setJdbcUrl(
+                product == Product.POSTGRESQL ? adminUrl + "?currentSchema=" + name : server + name + WITHOUT_TLS);
         pool.setUsername("larchmq");
         pool.setPassword(password);
     }

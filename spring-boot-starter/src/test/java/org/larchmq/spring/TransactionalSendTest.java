@@ -129,7 +129,8 @@ class TransactionalSendTest {
             var second = new TransactionTemplate(new DataSourceTransactionManager(other.pool));
             var readOnlySecond = new TransactionTemplate(second.getTransactionManager());
             readOnlySecond.setReadOnly(true);
-            ApplicationContextRunner application = isPrimaryABean ? withManager(runner, "primary", transaction) : runner;
+            ApplicationContextRunner application =
+                    isPrimaryABean ? withManager(runner, "primary", transaction) : runner;
             (isSecondABean ? withManager(application, "second", second) : application).run(context -> {
                 LarchTemplate larch = context.getBean(LarchTemplate.class);
                 Runnable refused = () -> assertThatIllegalStateException()
@@ -174,7 +175,8 @@ class TransactionalSendTest {
             runner.run(context -> {
                 var checkBack = new OutboxCheckBack(
                         new OutboxTables(database.pool, "LARCH_OUTBOX"), Duration.ofDays(7), Clock.systemUTC());
-                try (JMSContext jms = new LarchConnectionFactory(Queues.of(context).url()).createContext()) {
+                try (JMSContext jms =
+                        new LarchConnectionFactory(Queues.of(context).url()).createContext()) {
                     HalfMessage half = LarchExtensions.of(jms)
                             .transactional("plain", checkBack)
                             .prepare(List.of(new Outgoing(jms.createQueue("q"), jms.createTextMessage("order"))));
@@ -330,7 +332,11 @@ class TransactionalSendTest {
         @JmsListener(destination = "in")
         void split(org.springframework.messaging.Message<String> order, @Header("JMS_LARCH_DEDUP_ID") String id) {
             for (String part : order.getPayload().split(","))
-                template.send("parts", MessageBuilder.withPayload(id + part).copyHeaders(order.getHeaders()).build());
+                template.send(
+                        "parts",
+                        MessageBuilder.withPayload(id + part)
+                                .copyHeaders(order.getHeaders())
+                                .build());
             template.convertAndSend("done", id);
         }
     }

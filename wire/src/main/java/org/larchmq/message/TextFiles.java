@@ -88,7 +88,8 @@ public final class TextFiles {
     private static byte[] bytes(Path file, int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
-            if (bytes.length > maxBytes) throw new IOException("it is larger than the limit of " + Units.size(maxBytes));
+            if (bytes.length > maxBytes)
+                throw new IOException("it is larger than the limit of " + Units.size(maxBytes));
             return bytes;
         }
     }

@@ -160,7 +160,8 @@ final class HalfMessages extends Rig {
         say(
                 "the log had up to %,d MiB beside other traffic, and has %,d MiB after it; the limits are %,d and %,d MiB",
                 log.peak() >> 20, log.afterwards() >> 20, limitUnderLoad >> 20, limit >> 20);
-        goals.enforce(this, Goal.of(log.peak() <= limitUnderLoad, "the log stays within its limit beside other traffic"));
+        goals.enforce(
+                this, Goal.of(log.peak() <= limitUnderLoad, "the log stays within its limit beside other traffic"));
         if (log.afterwards() > limit) failed("the log has more than twice what is undecided and %d segments", SEGMENTS);
         checkAndStop(broker);
     }

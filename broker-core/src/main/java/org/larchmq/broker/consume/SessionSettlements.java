@@ -102,7 +102,8 @@ public final class SessionSettlements {
     /** See {@link BrokerSession#reclaim}. */
     public void reclaim(int requestId, int consumerId, long sequence) {
         Consumer consumer = consumers.find(consumerId);
-        Answer answer = consumer == null ? Answer.Fact.NOT_RECLAIMED : consumer.feed().reclaim(consumer, sequence);
+        Answer answer =
+                consumer == null ? Answer.Fact.NOT_RECLAIMED : consumer.feed().reclaim(consumer, sequence);
         output.answered(requestId, answer);
         cycle.schedule();
     }

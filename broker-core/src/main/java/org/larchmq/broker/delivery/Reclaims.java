@@ -30,7 +30,8 @@ final class Reclaims {
 
         Handout handout = feed.handouts().of(Place.priority(place), Place.inMemory(place));
         long offset = Place.queueOffset(place);
-        // a branch that fails or times out is rolled back while the consumer has credit, which may put it behind the prefetch
+        // a branch that fails or times out is rolled back while the consumer has credit, which may put it behind the
+        // prefetch
         if (!handout.isUnheld(offset))
             return held.holds(place) ? Answer.Fact.RETURN_PREFETCH : Answer.Fact.NOT_RECLAIMED;
         if (!handout.isAvailable(offset)) return Answer.Fact.RETURN_PREFETCH; // it waits for its group

@@ -19,7 +19,8 @@ public final class DefaultExpiration {
         buffer.putLong(at + MessageLayout.EXPIRATION, start + Math.min(timeToLiveMillis, Long.MAX_VALUE - start));
         int presenceAt = MessageLayout.headersAt(at);
         int others = buffer.get(presenceAt) & ~MessageLayout.EXPIRATION_IS_DEFAULT;
-        buffer.put(presenceAt, (byte) (deliveryTime > nowMillis ? others | MessageLayout.EXPIRATION_IS_DEFAULT : others));
+        buffer.put(
+                presenceAt, (byte) (deliveryTime > nowMillis ? others | MessageLayout.EXPIRATION_IS_DEFAULT : others));
     }
 
     /** Changes the delivery time. A default expiration moves with it; one that the producer chose stays. */

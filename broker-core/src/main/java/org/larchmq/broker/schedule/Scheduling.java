@@ -145,7 +145,8 @@ public final class Scheduling {
         }
         ByteBuffer stored = ByteBuffer.allocate(read.remaining()).put(read).flip();
         int at = StoredPayload.messageAt(stored, 0);
-        DefaultExpiration.reschedule(stored, at, Math.max(1, deliverAtMillis), shard.clock().currentTimeMillis());
+        DefaultExpiration.reschedule(
+                stored, at, Math.max(1, deliverAtMillis), shard.clock().currentTimeMillis());
         checkMovable(id, stored, at, deliverAtMillis);
         boolean isVolatile = StoredPayload.isVolatile(stored, 0);
         shard.journal()

@@ -83,7 +83,8 @@ public final class Admission {
             return null;
         }
         Destination found = destinations.find(destination);
-        Answer.Refused refused = found == null ? notFound(destinations, destination) : admit(destinations, found, message);
+        Answer.Refused refused =
+                found == null ? notFound(destinations, destination) : admit(destinations, found, message);
         if (refused == null) return found;
         output.refused(sendSequence, refused.code(), refused.why());
         return null;
@@ -131,7 +132,11 @@ public final class Admission {
         if (hasDefaultTimeToLive() && message.expirationMillis() == 0) {
             long timeToLive = policy.timeToLiveMillis(destination);
             if (timeToLive != DestinationSettings.NO_LIMIT)
-                DefaultExpiration.set(message.buffer(), message.at(), timeToLive, shard.clock().currentTimeMillis());
+                DefaultExpiration.set(
+                        message.buffer(),
+                        message.at(),
+                        timeToLive,
+                        shard.clock().currentTimeMillis());
         }
         return null;
     }
@@ -140,7 +145,8 @@ public final class Admission {
     Answer.Refused admitCopy(Destination destination, MessageRef message, boolean isScheduled) {
         if (message.size() > maxWholeMessageBytes)
             return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
-        if (isScheduled && isScheduleFull(destination)) return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
+        if (isScheduled && isScheduleFull(destination))
+            return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
         return null;
     }
 

@@ -50,7 +50,8 @@ final class ImportedHolders {
     Map<Destination, Set<Subscription>> recipients(ImportedMessage message) {
         Map<Destination, Set<Subscription>> byTopic = new LinkedHashMap<>();
         for (SubscriptionRef named : message.subscriptions()) {
-            Subscription found = resolve(new MessageSource(true, message.name(), named.name(), named.clientId(), false));
+            Subscription found =
+                    resolve(new MessageSource(true, message.name(), named.name(), named.clientId(), false));
             byTopic.computeIfAbsent(found.destination(), topic -> new LinkedHashSet<>())
                     .add(found);
         }
@@ -65,7 +66,8 @@ final class ImportedHolders {
             String client = source.client().orElse("");
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
-                    "there is no durable " + source + "; create it with \"larchmq subscription create '" + source.address()
+                    "there is no durable " + source + "; create it with \"larchmq subscription create '"
+                            + source.address()
                             + "' '" + source.subscription() + (client.isEmpty() ? "" : "' --client '" + client)
                             + "'\" and the --selector of its consumers, or export with --definitions");
         }

@@ -115,7 +115,10 @@ public final class MessageImporter {
     }
 
     private void store(
-            Client client, ImportedMessage message, Map<Destination, Set<Subscription>> recipients, MessageRef content) {
+            Client client,
+            ImportedMessage message,
+            Map<Destination, Set<Subscription>> recipients,
+            MessageRef content) {
         if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         if (createsDestination(message)) destinations.declare(message.isTopic(), message.name());
         if (message.consumed()) {
@@ -176,8 +179,7 @@ public final class MessageImporter {
     private void checkPlacement(ImportedMessage message) {
         boolean isDeadLetter = !message.isTopic()
                 && (message.trail() != null || ownership.routes().localQueues().contains(message.name()));
-        if (!isDeadLetter && !message.namesHolders())
-            ownership.requireOwner(message.name(), message.content());
+        if (!isDeadLetter && !message.namesHolders()) ownership.requireOwner(message.name(), message.content());
         else
             ownership.requireStorable(
                     message.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE, message.name());

@@ -188,7 +188,18 @@ public interface Views {
                 long timeMillis,
                 boolean consumed,
                 boolean retained) {
-            this(place, deliveries, held, encoded, bodyBytes, trail, timeMillis, consumed, retained, 0, Optional.empty());
+            this(
+                    place,
+                    deliveries,
+                    held,
+                    encoded,
+                    bodyBytes,
+                    trail,
+                    timeMillis,
+                    consumed,
+                    retained,
+                    0,
+                    Optional.empty());
         }
     }
 

@@ -171,7 +171,8 @@ public final class Shard {
                 destinationPolicy,
                 settings.destinations(),
                 around.matchesCluster());
-        this.bounds = missingSettings.withKeptBounds(settings.store(), around.disk().totalBytes());
+        this.bounds =
+                missingSettings.withKeptBounds(settings.store(), around.disk().totalBytes());
         this.retentionQuota = new RetentionQuota(bounds.retention(), around.disk(), store.logSettings());
         this.retention = new RetentionManager(core, destinationPolicy, missingSettings, retentionQuota);
         destinations.onCreated(destination -> {
@@ -231,9 +232,8 @@ public final class Shard {
         LargeBodies bodies = new LargeBodies(log, state.logPins());
         this.door = new Door(rooms, sessions, bodies, admission.maxMessageBytes());
         long memoryBytes = settings.limits().memoryBudgetBytes();
-        this.administration =
-                () -> new Administrator(
-                        rooms, sessions, dispatcher, door, timings, placement.admin(), missingSettings, memoryBytes);
+        this.administration = () -> new Administrator(
+                rooms, sessions, dispatcher, door, timings, placement.admin(), missingSettings, memoryBytes);
     }
 
     /** With synchronous flushing, small batches are flushed on the loop itself. */
@@ -261,8 +261,8 @@ public final class Shard {
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {
-        Deduplicator deduplicator = new Deduplicator(
-                core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
+        Deduplicator deduplicator =
+                new Deduplicator(core, destinationPolicy, dispatcher.tracer(), bounds.deduplicationMaxIds());
         MessageWriter writer = new MessageWriter(state, core.journal(), dispatcher, deduplicator);
         Redeliveries redeliveries = new Redeliveries(dispatcher);
         RedeliveryRules redeliveryRules = new RedeliveryPolicy(destinationPolicy, topology.destinations());

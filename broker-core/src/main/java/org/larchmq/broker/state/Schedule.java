@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.larchmq.broker.journal.DueMessages;
-import org.larchmq.broker.journal.ScheduleEntry;
 import org.larchmq.broker.journal.ScheduleEntry.DelayCancelled;
 import org.larchmq.store.catalog.CatalogKey;
 import org.larchmq.store.queue.ContentPages;

@@ -120,7 +120,8 @@ public final class SubscriptionCoordinator {
 
         @Override
         public void checkCreate(SubscriptionDefinition definition, boolean topicExists, boolean replaces) {
-            subscriptions.checkCount(Math.max(state.durableSubscriptions(), ownership.definitions().size()));
+            subscriptions.checkCount(Math.max(
+                    state.durableSubscriptions(), ownership.definitions().size()));
             subscriptions.checkSelector(definition.terms().selector(), null);
         }
 
@@ -129,7 +130,8 @@ public final class SubscriptionCoordinator {
             if (existing.matches(wanted)) return;
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_CONFLICT,
-                    "the durable " + wanted.name() + " exists with another topic, selector or kind; choose another name,"
+                    "the durable " + wanted.name()
+                            + " exists with another topic, selector or kind; choose another name,"
                             + " or delete it and its messages with 'larchmq subscription delete'");
         }
 

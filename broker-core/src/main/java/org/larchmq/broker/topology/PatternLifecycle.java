@@ -99,7 +99,8 @@ public final class PatternLifecycle {
     private List<Destination> unused() {
         return index.all().stream()
                 .filter(pattern -> pattern.subscriptions().isEmpty())
-                .filter(pattern -> pattern.retention() == null || pattern.retention().messages() == 0)
+                .filter(pattern ->
+                        pattern.retention() == null || pattern.retention().messages() == 0)
                 .toList();
     }
 

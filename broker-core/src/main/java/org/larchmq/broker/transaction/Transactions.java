@@ -23,11 +23,7 @@ public final class Transactions {
     private Runnable keepsLog = () -> {};
 
     public Transactions(
-            Foundation shard,
-            BrokerSettings.Limits limits,
-            Admission admission,
-            MessageWriter writer,
-            OwedWork owed) {
+            Foundation shard, BrokerSettings.Limits limits, Admission admission, MessageWriter writer, OwedWork owed) {
         this.shard = shard;
         this.limits = limits;
         this.admission = admission;

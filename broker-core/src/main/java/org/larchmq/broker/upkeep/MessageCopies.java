@@ -99,7 +99,8 @@ final class MessageCopies {
         boolean expired = Expiry.isOver(stored, at, clockMillis.getAsLong())
                 && !lane.destination().keepsDespiteExpiration(stored, 0)
                 && !dispatcher.expired().areKept(lane.destination());
-        if (expired && lane.isRetained(place)) dispatcher.expired().retainedRange().exclude(lane, place);
+        if (expired && lane.isRetained(place))
+            dispatcher.expired().retainedRange().exclude(lane, place);
         for (Subscription subscription : lane.destination().holders()) {
             // such a one is never handed out (7.9), and might be taken for a younger message at its new place
             boolean older = StoredPayload.wasDelayedBefore(subscription.beganAt(), stored, 0, row.physicalOffset());

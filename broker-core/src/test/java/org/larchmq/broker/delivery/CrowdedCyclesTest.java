@@ -52,7 +52,8 @@ class CrowdedCyclesTest extends OrdersQueue {
 
     static IntStream seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 9));
+        return IntStream.range(
+                first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 9));
     }
 
     @ParameterizedTest

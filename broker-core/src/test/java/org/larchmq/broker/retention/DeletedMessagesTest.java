@@ -74,7 +74,8 @@ class DeletedMessagesTest extends RetainedOrders {
         for (int i = 0; i < 250; i++) publish("prices.eur", message().tag("red").priority(i % 3));
         publish("prices.eur", message().tag("red").dueAfter(100));
         int eur = producer.handle(DestinationKind.TOPIC, "prices.eur");
-        succeed(then -> producer.commit(1, List.of(eur), List.of(message().tag("red").encode(++number, 0)), then));
+        succeed(then ->
+                producer.commit(1, List.of(eur), List.of(message().tag("red").encode(++number, 0)), then));
         pass(1_000);
         PATTERNS.forEach(this::consume);
         relocateAll();

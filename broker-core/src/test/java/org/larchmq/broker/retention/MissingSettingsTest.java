@@ -173,7 +173,8 @@ class MissingSettingsTest extends RetainedOrders {
     @Test
     void retentionOfAReleaseThatRecordedNoRulesIsKeptUntilItIsTurnedOff() {
         retainThree(A_WEEK);
-        for (String key : List.copyOf(broker.shard.state().settings().access().under("").keySet())) {
+        for (String key :
+                List.copyOf(broker.shard.state().settings().access().under("").keySet())) {
             broker.journal().append(new AccessChanged(key, ""));
         }
         restartWithRules();
@@ -263,8 +264,10 @@ class MissingSettingsTest extends RetainedOrders {
     void raisedBoundsOfTheStoreStayUntilOthersAreStated() {
         BrokerSettings retaining = SimulatedBroker.SETTINGS.with(DestinationSettings.RETENTION_TIME, "7d");
         disk.capacity(40 << 20);
-        restartWith(retaining.with(
-                retaining.store().with(new RetentionLimits(30 << 20, 900_000_000)).withDeduplicationMaxIds(90_000_000)));
+        restartWith(retaining.with(retaining
+                .store()
+                .with(new RetentionLimits(30 << 20, 900_000_000))
+                .withDeduplicationMaxIds(90_000_000)));
         send(message().property("JMS_LARCH_DEDUP_ID", "id"));
         for (int i = 0; i < 12; i++) sendMebibyte("orders");
 
@@ -290,7 +293,8 @@ class MissingSettingsTest extends RetainedOrders {
         int durable = SimulatedClient.DURABLE | SimulatedClient.SHARED;
         succeed(then -> audit.client.subscribe(1, "prices.>", "audit", durable, "", 0, then));
         succeed(then -> audit.client.closeConsumer(1, 0, then));
-        producer.send(producer.handle(DestinationKind.TOPIC, "prices.eur"), message().encode(1, 0), code -> {});
+        producer.send(
+                producer.handle(DestinationKind.TOPIC, "prices.eur"), message().encode(1, 0), code -> {});
         succeed(then -> audit.client.unsubscribe("audit", then));
 
         admin("destination set queue://unrelated\tretention.time\t1h");

@@ -72,7 +72,8 @@ class ScheduleHistoryTest {
 
     static IntStream seeds() {
         int first = Integer.getInteger("larchmq.firstSeed", 1);
-        return IntStream.range(first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 6));
+        return IntStream.range(
+                first, first + Integer.getInteger("larchmq.seeds", Boolean.getBoolean("soak") ? 300 : 6));
     }
 
     @ParameterizedTest

@@ -103,8 +103,8 @@ class DeduplicationTest extends OrdersQueue {
         succeed(then -> producer.seek(
                 new SeekRequest(MessageSource.queue("orders"), new SeekRequest.Beginning(), false, false), then));
         byte[] exported = id("a").encode(2, 0);
-        var imported = new ImportedMessage(
-                false, "orders", new MessageRef(ByteBuffer.wrap(exported), 0, exported.length));
+        var imported =
+                new ImportedMessage(false, "orders", new MessageRef(ByteBuffer.wrap(exported), 0, exported.length));
         broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
 
         assertThat(numbersIn("orders")).containsExactly(1, 1, 2);

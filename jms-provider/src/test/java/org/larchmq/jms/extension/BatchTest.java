@@ -51,15 +51,14 @@ class BatchTest {
     void start() throws Exception {
         BrokerSettings settings = TestSettings.small(data);
         BrokerSettings.Limits limits = settings.limits();
-        broker = Broker.start(settings
-                .with(new BrokerSettings.Limits(
-                        limits.maxMessageBytes(),
-                        limits.maxTransactionBytes(),
-                        MOST_MESSAGES,
-                        limits.memoryBudgetBytes(),
-                        limits.maxDestinations(),
-                        limits.maxConsumersPerConnection(),
-                        limits.maxUnsettledPerConsumer())));
+        broker = Broker.start(settings.with(new BrokerSettings.Limits(
+                limits.maxMessageBytes(),
+                limits.maxTransactionBytes(),
+                MOST_MESSAGES,
+                limits.memoryBudgetBytes(),
+                limits.maxDestinations(),
+                limits.maxConsumersPerConnection(),
+                limits.maxUnsettledPerConsumer())));
         connection = new LarchConnectionFactory("tcp://localhost:" + broker.port()).createConnection();
         connection.start();
         session = connection.createSession();

@@ -50,7 +50,8 @@ abstract class AmqpBroker {
 
     @BeforeAll
     static void startBroker(@TempDir Path directory) throws Exception {
-        broker = Broker.start(settings(directory), Optional.empty(), List.of(PORTS.get(0), DISCONNECT.port()), port -> {});
+        broker = Broker.start(
+                settings(directory), Optional.empty(), List.of(PORTS.get(0), DISCONNECT.port()), port -> {});
     }
 
     @AfterAll

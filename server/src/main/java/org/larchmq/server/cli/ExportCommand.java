@@ -95,8 +95,12 @@ final class ExportCommand implements Callable<Integer> {
         // System.out would hide a full disk or a closed pipe
         Exporter exported =
                 file == null ? export(new FileOutputStream(FileDescriptor.out)) : exportTo(file.toAbsolutePath());
-        spec.commandLine().getErr().println("Exported " + Words.count(exported.messages(), "message")
-                + (exported.definitions() == 0 ? "" : " and " + Words.count(exported.definitions(), "definition")));
+        spec.commandLine()
+                .getErr()
+                .println("Exported " + Words.count(exported.messages(), "message")
+                        + (exported.definitions() == 0
+                                ? ""
+                                : " and " + Words.count(exported.definitions(), "definition")));
         return skipped == 0 ? ExitCodes.OK : ExitCodes.PARTLY;
     }
 
@@ -137,7 +141,8 @@ final class ExportCommand implements Callable<Integer> {
             skipped++;
             spec.commandLine().getErr().println(Tables.printable(warning));
         });
-        List<Address> named = destinations.stream().map(Address::parse).distinct().toList();
+        List<Address> named =
+                destinations.stream().map(Address::parse).distinct().toList();
         if (namesOneSource()) {
             for (Address address : named) exporter.exportSource(source(address));
         } else {

@@ -36,8 +36,9 @@ public final class Yaml {
         for (Event event : new Parse(settings.build()).parseString(text)) {
             if (event instanceof CollectionEndEvent) depth--;
             if (event instanceof CollectionStartEvent && ++depth > InputLimits.MAX_DEPTH) {
-                throw new ExceededException("line " + (event.getStartMark().map(Mark::getLine).orElse(0) + 1)
-                        + " is nested too deeply: the limit is " + InputLimits.MAX_DEPTH + " levels");
+                throw new ExceededException(
+                        "line " + (event.getStartMark().map(Mark::getLine).orElse(0) + 1)
+                                + " is nested too deeply: the limit is " + InputLimits.MAX_DEPTH + " levels");
             }
             if (event instanceof NodeEvent && ++nodes > InputLimits.MAX_YAML_NODES) {
                 throw new ExceededException("it has more than " + InputLimits.MAX_YAML_NODES

@@ -52,18 +52,17 @@ public final class LineParser {
             "bodyType",
             "body",
             "trail");
-    private static final List<String> TRAIL_FIELDS =
-            List.of(
-                    "origin",
-                    "subscription",
-                    "clientId",
-                    "orphaned",
-                    "reason",
-                    "cause",
-                    "attempts",
-                    "at",
-                    "consumer",
-                    "redriven");
+    private static final List<String> TRAIL_FIELDS = List.of(
+            "origin",
+            "subscription",
+            "clientId",
+            "orphaned",
+            "reason",
+            "cause",
+            "attempts",
+            "at",
+            "consumer",
+            "redriven");
     private static final int DEFAULT_PRIORITY = 4;
     private static final int MAX_PROPERTIES = 0xFFFF;
     private static final SecureRandom IDS = new SecureRandom();
@@ -266,7 +265,8 @@ public final class LineParser {
     }
 
     private static Optional<SubscriptionRef> deadLetteredBy(LineFields trail) {
-        boolean exists = trail.address("origin").isTopic() && !trail.flag("orphaned").orElse(false);
+        boolean exists =
+                trail.address("origin").isTopic() && !trail.flag("orphaned").orElse(false);
         return exists ? subscription(trail) : Optional.empty();
     }
 

@@ -25,7 +25,8 @@ final class Checks {
             reading.cluster().ifPresent(cluster -> all.add(replicas(cluster)));
             all.addAll(store(figures.store()));
             all.addAll(backlog(figures.backlog(), most));
-            // listed only while it warns: in a rolling upgrade, a follower of 0.3 cannot read a check that it does not know
+            // listed only while it warns: in a rolling upgrade, a follower of 0.3 cannot read a check that it does not
+            // know
             if (!figures.missingSettings().isEmpty()) all.add(configuration(figures.missingSettings()));
         });
         reading.vitals()

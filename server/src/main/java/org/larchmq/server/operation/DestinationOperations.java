@@ -139,8 +139,7 @@ public final class DestinationOperations {
         call.change(changes -> call.isDryRun()
                 ? changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE))
                 : changes.set(pattern, call.get(SETTING), call.get(VALUE)));
-        return call.outcome(
-                "set", "Set", call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE), 0);
+        return call.outcome("set", "Set", call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE), 0);
     }
 
     private static Outcome unset(Call call) {

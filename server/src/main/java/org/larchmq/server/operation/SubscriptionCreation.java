@@ -24,8 +24,9 @@ final class SubscriptionCreation {
                     "topic", "The topic or wildcard pattern, with or without topic://.")
             .map(SubscriptionCreation::topic);
     private static final Parameter<String> NAME = Parameter.text("name", "The name of the subscription.");
-    private static final Parameter<String> CLIENT =
-            Parameter.text("client", "The client id that it belongs to, if any.").or("");
+    private static final Parameter<String> CLIENT = Parameter.text(
+                    "client", "The client id that it belongs to, if any.")
+            .or("");
     private static final Parameter<Optional<Kind>> KIND = Parameter.choice(
                     "kind",
                     "How consumers attach; a group is for RocketMQ clients. Default: unshared with a client id, else shared.",
@@ -51,7 +52,8 @@ final class SubscriptionCreation {
 
     private static Address topic(String text) {
         if (text.startsWith("queue://"))
-            throw AdminError.BAD_REQUEST.because(text + " is a queue, and only topics have subscriptions", "name a topic");
+            throw AdminError.BAD_REQUEST.because(
+                    text + " is a queue, and only topics have subscriptions", "name a topic");
         return Address.parse(text.startsWith("topic://") ? text : "topic://" + text);
     }
 

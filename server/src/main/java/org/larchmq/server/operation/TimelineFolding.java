@@ -51,7 +51,9 @@ final class TimelineFolding {
             String lastAttempt = history.get(last - 1).detail();
             String attempts = lastAttempt.equals(first.detail()) ? lastAttempt : first.detail() + " to " + lastAttempt;
             entries.put(indexes.get(at), new Entry(first, attempts, repeats));
-            entries.put(indexes.get(last), new Entry(history.get(last), history.get(last).detail(), repeats));
+            entries.put(
+                    indexes.get(last),
+                    new Entry(history.get(last), history.get(last).detail(), repeats));
             at = last + 1;
         }
     }

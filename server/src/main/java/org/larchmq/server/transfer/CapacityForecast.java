@@ -42,18 +42,25 @@ final class CapacityForecast {
         this.definitions = definitions;
         for (Map<String, Object> row : new PageCursor(client, "destination list", Map.of()).remaining())
             existing.put(Address.parse(String.valueOf(row.get("destination"))), row);
-        int shards = Json.objects(client.call("shard list", Map.of()).get("items")).size();
+        int shards =
+                Json.objects(client.call("shard list", Map.of()).get("items")).size();
         Map<Object, String> settings = new HashMap<>();
-        for (Map<String, Object> row : Json.objects(client.call("settings", Map.of()).get("items")))
+        for (Map<String, Object> row :
+                Json.objects(client.call("settings", Map.of()).get("items")))
             settings.put(row.get("name"), String.valueOf(row.get("value")));
-        maxDestinations = Math.max(1, shards) * TextValues.wholeNumber(requireNonNull(settings.get("limits.maxDestinations")));
+        maxDestinations =
+                Math.max(1, shards) * TextValues.wholeNumber(requireNonNull(settings.get("limits.maxDestinations")));
         maxScheduled = Math.max(1, shards) * TextValues.wholeNumber(requireNonNull(settings.get("schedule.max")));
-        scheduled = existing.keySet().stream().mapToLong(each -> figure(each, "delayed")).sum();
+        scheduled = existing.keySet().stream()
+                .mapToLong(each -> figure(each, "delayed"))
+                .sum();
     }
 
     /** @throws IllegalArgumentException naming the limit */
     void create(Address address) {
-        if (!existing.containsKey(address) && created.add(address) && existing.size() + created.size() == maxDestinations + 1)
+        if (!existing.containsKey(address)
+                && created.add(address)
+                && existing.size() + created.size() == maxDestinations + 1)
             throw exceeded(address + " would exceed limits.maxDestinations", maxDestinations);
     }
 

@@ -59,7 +59,15 @@ sealed interface Definition {
         private static Subscription parse(Map<String, Object> line) {
             var fields = new LineFields(
                     line,
-                    List.of(FIELD, "destination", "subscription", "clientId", "kind", "selector", "noLocal", "literal"));
+                    List.of(
+                            FIELD,
+                            "destination",
+                            "subscription",
+                            "clientId",
+                            "kind",
+                            "selector",
+                            "noLocal",
+                            "literal"));
             String clientId = fields.text("clientId").orElse("");
             return new Subscription(
                     fields.address("destination"),

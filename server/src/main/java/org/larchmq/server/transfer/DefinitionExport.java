@@ -64,7 +64,8 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
         Map<String, String> effective = PageCursor.settings(client, address);
         return Stream.of(DestinationSettings.RETENTION_TIME, DestinationSettings.RETENTION_SIZE)
                 .filter(setting -> !setting.defaultText().equals(effective.get(setting.name())))
-                .map(setting -> new Setting(address, setting.name(), String.valueOf(effective.get(setting.name())), true))
+                .map(setting ->
+                        new Setting(address, setting.name(), String.valueOf(effective.get(setting.name())), true))
                 .filter(found -> runTime.stream()
                         .noneMatch(each -> each.name().equals(found.name())
                                 && each.value().equals(found.value())

@@ -44,7 +44,8 @@ final class DefinitionImport {
                 .filter(each -> named.clientId().map(each.clientId()::equals).orElse(true))
                 .count();
         if (matches > 1)
-            throw new IllegalArgumentException("several clients have a subscription '" + named.name() + "'; add 'clientId'");
+            throw new IllegalArgumentException(
+                    "several clients have a subscription '" + named.name() + "'; add 'clientId'");
         return matches == 1;
     }
 
@@ -70,7 +71,8 @@ final class DefinitionImport {
         Subscription earlier = subscriptionsById.putIfAbsent(List.of(wanted.clientId(), wanted.name()), wanted);
         if (wanted.equals(earlier)) return;
         if (earlier != null)
-            throw new IllegalArgumentException("an earlier line defines subscription '" + wanted.name() + "' differently");
+            throw new IllegalArgumentException(
+                    "an earlier line defines subscription '" + wanted.name() + "' differently");
         subscriptionsByTopicAndName
                 .computeIfAbsent(List.of(wanted.topic(), wanted.name()), key -> new ArrayList<>())
                 .add(wanted);
@@ -100,7 +102,8 @@ final class DefinitionImport {
     }
 
     private boolean hasValue(Address address, DestinationSetting<?> setting) throws IOException {
-        return !setting.defaultText().equals(PageCursor.settings(client, address).get(setting.name()));
+        return !setting.defaultText()
+                .equals(PageCursor.settings(client, address).get(setting.name()));
     }
 
     /** The broker refuses maxDeliveries for a queue that is its own dead-letter queue, which a dry run does not change. */

@@ -62,7 +62,8 @@ public final class Exporter {
      * @param named       empty for all
      * @param withHistory whether to include the consumed messages that retention keeps
      */
-    public void exportDestinations(List<Address> named, boolean withDefinitions, boolean withHistory) throws IOException {
+    public void exportDestinations(List<Address> named, boolean withDefinitions, boolean withHistory)
+            throws IOException {
         List<Address> addresses = named.isEmpty() ? PageCursor.destinations(client) : named;
         Set<Address> withRetention = new HashSet<>();
         if (withDefinitions || withHistory) {
@@ -115,7 +116,8 @@ public final class Exporter {
             if (message == null) continue;
             Map<String, Object> state = Json.of();
             if (backlogs.isEmpty()) state.put("consumed", true);
-            else if (withHistory) state.put("retained", Boolean.TRUE.equals(message.state().get("retained")));
+            else if (withHistory)
+                state.put("retained", Boolean.TRUE.equals(message.state().get("retained")));
             if (backlogs.isEmpty()) backlogs.add(Map.of("queue", address));
             for (Map<String, Object> backlog : backlogs) Json.writeLine(line(backlog, state, message), out);
             messages++;
@@ -123,8 +125,8 @@ public final class Exporter {
     }
 
     private List<?> shards(Address address) throws IOException {
-        Object partitions = client.call("destination show", Map.of("destination", address))
-                .getOrDefault("partitions", List.of());
+        Object partitions =
+                client.call("destination show", Map.of("destination", address)).getOrDefault("partitions", List.of());
         return Json.objects(partitions).stream()
                 .map(each -> String.valueOf(each.get(ShardFields.SHARD)))
                 .toList();
@@ -138,7 +140,8 @@ public final class Exporter {
         }
     }
 
-    private static Map<String, @Nullable Object> line(Map<String, Object> source, Map<String, Object> state, Item message) {
+    private static Map<String, @Nullable Object> line(
+            Map<String, Object> source, Map<String, Object> state, Item message) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("destination", String.valueOf(source.get("queue")));
         if (source.containsKey("subscription")) line.put("subscription", source.get("subscription"));
@@ -150,7 +153,8 @@ public final class Exporter {
     }
 
     private static Map<String, Object> trail(Item message) {
-        Map<String, Object> trail = new LinkedHashMap<>(Json.object(message.state().get("trail")));
+        Map<String, Object> trail =
+                new LinkedHashMap<>(Json.object(message.state().get("trail")));
         trail.remove("rootCause"); // derived from the cause, so it is not part of the file format
         boolean isOfRelease03 = !message.stored().containsKey("loggedBefore");
         if (message.stored().get("deadLetteredBy") instanceof Map<?, ?> subscription)

@@ -93,7 +93,8 @@ final class FileEntries implements LineFile.Visitor {
                         ? line + " exceeds limits.maxMessage (" + Units.size(maxMessageBytes) + ")"
                         : line + " exceeds the limit of " + Words.size(InputLimits.MAX_LINE_BYTES)
                                 + " for this heap; set JDK_JAVA_OPTIONS=-Xmx" + (1 + (minBytes * 13 >> 30))
-                                + "g, and check that limits.maxMessage (" + Units.size(maxMessageBytes) + ") is enough");
+                                + "g, and check that limits.maxMessage (" + Units.size(maxMessageBytes)
+                                + ") is enough");
     }
 
     private void invalid(long number, String reason) throws IOException {

@@ -89,12 +89,14 @@ final class ImportCheck extends ImportPass {
         try {
             ImportedMessage message = LineParser.parse(line, false);
             if (message.content().size() > maxMessageBytes) {
-                throw new IllegalArgumentException("the message of " + message.content().size()
-                        + " bytes exceeds limits.maxMessage (" + Units.size(maxMessageBytes) + ")");
+                throw new IllegalArgumentException(
+                        "the message of " + message.content().size() + " bytes exceeds limits.maxMessage ("
+                                + Units.size(maxMessageBytes) + ")");
             }
             Map<String, Object> fields = LineParser.withoutBody(line);
             if (sizeBytes(pending(number, fields, message)) > BATCH_BYTES)
-                throw new IllegalArgumentException("headers and properties exceed " + Units.size(BATCH_BYTES) + " of JSON");
+                throw new IllegalArgumentException(
+                        "headers and properties exceed " + Units.size(BATCH_BYTES) + " of JSON");
             leaveOutDefinedSubscriptions(message, fields);
             head = pending(number, fields, message);
             if (capacity != null) capacity.add(message);

@@ -75,7 +75,9 @@ abstract class ImportPass implements FileEntries.Handler {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         Json.writeLine(line, json);
         Trail trail = message.trail();
-        long expiration = trail != null && trail.outlivesExpiration() ? 0 : message.content().expirationMillis();
+        long expiration = trail != null && trail.outlivesExpiration()
+                ? 0
+                : message.content().expirationMillis();
         return new Pending(number, json.toString(UTF_8), expiration != 0 && expiration <= System.currentTimeMillis());
     }
 
@@ -95,7 +97,8 @@ abstract class ImportPass implements FileEntries.Handler {
         batchBytes = 0;
         // a batch that spans shards may be taken in several steps
         while (!batch.isEmpty()) {
-            Map<String, Object> arguments = Json.of("lines", batch.stream().map(Pending::json).collect(Collectors.joining()));
+            Map<String, Object> arguments =
+                    Json.of("lines", batch.stream().map(Pending::json).collect(Collectors.joining()));
             arguments.putAll(upload);
             Map<String, Object> result = send(batch, arguments);
             List<Pending> accepted = batch.subList(0, (int) number(result, "imported"));

@@ -70,7 +70,8 @@ final class ImportRun extends ImportPass {
         ByteReader body =
                 new ByteReader().reset(content.buffer(), MessageLayout.bodyAt(content.buffer(), 0), content.size());
         for (int offset = 0; body.remaining() > 0; offset += Protocol.PART_BYTES) {
-            var part = Json.of("offset", offset, "base64", body.getBytes(Math.min(body.remaining(), Protocol.PART_BYTES)));
+            var part =
+                    Json.of("offset", offset, "base64", body.getBytes(Math.min(body.remaining(), Protocol.PART_BYTES)));
             part.putAll(upload);
             call(part, head.number(), "");
         }

@@ -50,8 +50,8 @@ final class MergedSources {
     List<Copy> next() throws IOException {
         List<Copy> copies = new ArrayList<>();
         while (!heads.isEmpty()
-                && (copies.isEmpty() || copies.get(0).identity().equals(heads.element().identity())))
-            copies.add(heads.remove());
+                && (copies.isEmpty()
+                        || copies.get(0).identity().equals(heads.element().identity()))) copies.add(heads.remove());
         for (Copy copy : copies) advance(copy.source());
         return copies;
     }

@@ -133,7 +133,8 @@ class ExportImportTest {
         ok(broker.larchmq("import", file));
         ok(broker.larchmq("import", file, "--to=second"));
 
-        assertThat(Files.readAllLines(export(broker, "first", "second")).stream().map(each -> each.contains("ID:payment-1")))
+        assertThat(Files.readAllLines(export(broker, "first", "second")).stream()
+                        .map(each -> each.contains("ID:payment-1")))
                 .containsExactly(true, true);
     }
 

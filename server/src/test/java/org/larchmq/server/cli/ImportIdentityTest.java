@@ -34,7 +34,8 @@ class ImportIdentityTest {
 
     @BeforeAll
     static void start() throws Exception {
-        broker = new AdministeredBroker(directory.resolve("data"), "schedule.max=5", "limits.maxDestinations=50").start();
+        broker = new AdministeredBroker(directory.resolve("data"), "schedule.max=5", "limits.maxDestinations=50")
+                .start();
     }
 
     @AfterAll
@@ -66,7 +67,8 @@ class ImportIdentityTest {
     @Test
     void theBacklogsOfRelease03AreRetainedOnce() throws Exception {
         String line = "{'destination':'topic://old','subscription':'%s','clientId':'','id':'ID:7-%d','body':'m%2$d'}";
-        String file = file(line.formatted("a", 1), line.formatted("a", 2), line.formatted("b", 1), line.formatted("b", 2));
+        String file =
+                file(line.formatted("a", 1), line.formatted("a", 2), line.formatted("b", 1), line.formatted("b", 2));
         assertThat(refused("import", file)).contains("line 1: ", "larchmq subscription create 'topic://old' 'a'");
         ok("destination", "set", "topic://old", "retention.time", "1d");
         for (String name : List.of("a", "b", "c")) ok("subscription", "create", "old", name);
@@ -83,7 +85,8 @@ class ImportIdentityTest {
     void aDeadLetterReturnsOnlyToTheSubscriptionThatFailedIt() throws Exception {
         ok("subscription", "create", "fx.>", "events", "--client=billing");
         ok("subscription", "create", "fx.eur", "events", "--client=shipping");
-        String line = "{'destination':'fx-dead','body':'%s','trail':{'origin':'topic://fx.eur','subscription':'events','reason':'bug'%s}}";
+        String line =
+                "{'destination':'fx-dead','body':'%s','trail':{'origin':'topic://fx.eur','subscription':'events','reason':'bug'%s}}";
 
         assertThat(ok(
                         "import",
@@ -105,7 +108,8 @@ class ImportIdentityTest {
     void aDeadLetterPastItsTimeToLiveReachesTheSubscribersOfATopic() throws Exception {
         ok("subscription", "create", "late.invoices", "exact");
         ok("subscription", "create", "late.*", "wildcard");
-        String file = file("{'destination':'DLQ','expiration':1000,'body':'x','trail':{'origin':'invoices','reason':'bug'}}");
+        String file =
+                file("{'destination':'DLQ','expiration':1000,'body':'x','trail':{'origin':'invoices','reason':'bug'}}");
 
         assertThat(ok("import", file, "--to=topic://late.invoices")).isEqualToIgnoringNewLines("Imported 1 message");
 
@@ -137,7 +141,11 @@ class ImportIdentityTest {
         ok("destination", "set", "ledger", "retention.time", "1d");
         ok("destination", "set", "ledger", "limit.bytes", "10KiB");
 
-        ok("import", file("{'destination':'ledger','consumed':true}\n".repeat(1_100), "{'destination':'ledger','body':'new'}"));
+        ok(
+                "import",
+                file(
+                        "{'destination':'ledger','consumed':true}\n".repeat(1_100),
+                        "{'destination':'ledger','body':'new'}"));
 
         assertThat(bodies("ledger")).containsExactly("new");
         assertThat(ok("seek", "ledger", "--to=beginning", "--yes")).contains("by 1,100 messages");
@@ -171,16 +179,27 @@ class ImportIdentityTest {
         ok("destination", "set", "small", "limit.messages", "3");
         String good = "{'destination':'plain'}\n".repeat(600);
         String temporary = "temporary-queue-x-" + UUID.randomUUID();
-        String many = String.join("\n", Stream.generate(() -> "{'destination':'" + UUID.randomUUID() + "'}").limit(50).toList());
+        String many = String.join(
+                "\n",
+                Stream.generate(() -> "{'destination':'" + UUID.randomUUID() + "'}")
+                        .limit(50)
+                        .toList());
 
         Map.of(
-                        good + "{'destination':'plain','timestamp':1e999999999}", "line 601: the number 1e999999999 of 'timestamp'",
-                        good + "{'destination':'plain','timestamp':1e300}", "line 601: 'timestamp' must be",
-                        good + "{'destination':'" + temporary + "'}", "line 601: '" + temporary + "' is reserved",
-                        "{'destination':'plain','properties':{'id':12345678901234567890}}", "of 'id' does not fit a long",
-                        "{'destination':'small'}\n".repeat(9), "line 4: queue://small would exceed limit.messages (3)",
-                        "{'destination':'plain','deliveryTime':'2099-01-01T00:00:00Z'}\n".repeat(9), "line 6: the message would exceed schedule.max",
-                        many, "would exceed limits.maxDestinations")
+                        good + "{'destination':'plain','timestamp':1e999999999}",
+                        "line 601: the number 1e999999999 of 'timestamp'",
+                        good + "{'destination':'plain','timestamp':1e300}",
+                        "line 601: 'timestamp' must be",
+                        good + "{'destination':'" + temporary + "'}",
+                        "line 601: '" + temporary + "' is reserved",
+                        "{'destination':'plain','properties':{'id':12345678901234567890}}",
+                        "of 'id' does not fit a long",
+                        "{'destination':'small'}\n".repeat(9),
+                        "line 4: queue://small would exceed limit.messages (3)",
+                        "{'destination':'plain','deliveryTime':'2099-01-01T00:00:00Z'}\n".repeat(9),
+                        "line 6: the message would exceed schedule.max",
+                        many,
+                        "would exceed limits.maxDestinations")
                 .forEach((lines, error) -> assertThat(refused("import", file(lines), "--dry-run"))
                         .contains(error, "found 1 invalid line"));
     }
@@ -211,7 +230,10 @@ class ImportIdentityTest {
 
     private static List<Object> bodies(String destination, Object... source) throws IOException {
         return broker
-                .items("message browse", Stream.concat(Stream.of("queue", destination), Stream.of(source)).toArray())
+                .items(
+                        "message browse",
+                        Stream.concat(Stream.of("queue", destination), Stream.of(source))
+                                .toArray())
                 .stream()
                 .map(each -> each.get("preview"))
                 .toList();

@@ -157,7 +157,9 @@ class OperationCommandTest {
     @Test
     void statusPrintsStandardTermsAndKeepsItsJson() {
         String[] released = {"damaged places", "frames arrived in part", "wait for a turn", "a user 1/2 of it"};
-        assertThat(ok("status", "-o", "json")).contains("\"damageCheck\"", "\"keptBy\"").contains(released);
+        assertThat(ok("status", "-o", "json"))
+                .contains("\"damageCheck\"", "\"keptBy\"")
+                .contains(released);
         assertThat(ok("status"))
                 .contains("scrub: ", "0 corrupt ranges found", "partially received frames", "log segments pinned by:")
                 .doesNotContain("damage", "kept by")

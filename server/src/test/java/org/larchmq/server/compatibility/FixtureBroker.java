@@ -51,11 +51,13 @@ record FixtureBroker(int port, int remotingPort, AdminClient admin) {
 
     /** Waits until every shard has a leader and the newest metadata. */
     void awaitShards(int count) {
-        await(count + " shards serve", () -> count
-                == items("shard list").stream()
-                        .filter(shard -> shard.get("state").equals("serving"))
-                        .filter(shard -> Long.valueOf(0).equals(shard.get("metadataLag")))
-                        .count());
+        await(
+                count + " shards serve",
+                () -> count
+                        == items("shard list").stream()
+                                .filter(shard -> shard.get("state").equals("serving"))
+                                .filter(shard -> Long.valueOf(0).equals(shard.get("metadataLag")))
+                                .count());
     }
 
     static void await(String what, Callable<Boolean> condition) {

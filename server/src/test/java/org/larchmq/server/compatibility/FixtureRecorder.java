@@ -148,7 +148,8 @@ final class FixtureRecorder {
                     "--set=store.checkpointInterval=" + checkpointInterval));
             if (isCluster) words.addAll(List.of("--cluster=test", "--set=cluster.replicas=1"));
             if (isCluster && isFirstStart) words.add("--bootstrap");
-            if (!data.equals(main())) words.addAll(List.of("--shard=b", "--seed=127.0.0.1:" + (FIRST_PORT + CLUSTER_PORT)));
+            if (!data.equals(main()))
+                words.addAll(List.of("--shard=b", "--seed=127.0.0.1:" + (FIRST_PORT + CLUSTER_PORT)));
             Process process = launch(data, words);
             processes.add(process);
             if (process.inputReader().readLine() == null) throw new IOException("the broker has not started");

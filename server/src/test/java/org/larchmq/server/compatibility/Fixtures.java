@@ -101,7 +101,8 @@ final class Fixtures {
     static void assertClusterJson(String release, AdministeredBroker member) throws IOException {
         for (String command : List.of("status", "nodes")) {
             String released = Files.readString(RELEASES.resolve(release + "/cluster-" + command + ".json"));
-            assertThat(jsonFields(member.larchmq("cluster", command, "-o", "json").out()))
+            assertThat(jsonFields(
+                            member.larchmq("cluster", command, "-o", "json").out()))
                     .containsAll(jsonFields(released));
         }
     }

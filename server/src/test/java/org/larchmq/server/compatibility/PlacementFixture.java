@@ -22,8 +22,8 @@ final class PlacementFixture implements FeatureFixture {
     private static final String KEYED = "keyed";
     private static final int GROUPS = 8;
     /** Destinations with dead letters stay on main, since the partitions of a dead-letter queue have no common order. */
-    private static final List<String> ON_B = List.of(
-            "types", "xa.out", "ledger.runtime", "news.configured", "rates.runtime.>", "payments", "shipments");
+    private static final List<String> ON_B =
+            List.of("types", "xa.out", "ledger.runtime", "news.configured", "rates.runtime.>", "payments", "shipments");
 
     @Override
     public void prepare(FixtureBroker broker) throws IOException {
@@ -58,8 +58,8 @@ final class PlacementFixture implements FeatureFixture {
             transcript.add("# from the beginning: " + seek.toBeginning().messages());
             // a replay has no order between a group's former and current partition
             receiveByGroup(context)
-                    .forEach((group, bodies) ->
-                            transcript.add(group + ": " + bodies.stream().sorted().toList()));
+                    .forEach((group, bodies) -> transcript.add(
+                            group + ": " + bodies.stream().sorted().toList()));
         }
     }
 
@@ -96,8 +96,10 @@ final class PlacementFixture implements FeatureFixture {
     }
 
     private static void awaitPhase(FixtureBroker broker, String pattern, String phase) {
-        FixtureBroker.await(pattern + " is " + phase, () -> broker.items("placement list").stream()
-                .anyMatch(rule ->
-                        rule.get("pattern").equals(pattern) && rule.get("phase").equals(phase)));
+        FixtureBroker.await(
+                pattern + " is " + phase,
+                () -> broker.items("placement list").stream()
+                        .anyMatch(rule -> rule.get("pattern").equals(pattern)
+                                && rule.get("phase").equals(phase)));
     }
 }

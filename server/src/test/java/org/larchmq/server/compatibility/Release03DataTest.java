@@ -45,7 +45,8 @@ class Release03DataTest {
     @Test
     @Tag("slow")
     void backupRestoresAsAClusterToo() throws Exception {
-        try (var broker = AdministeredBroker.leader(configure(Fixtures.unpack("0.3/backup", data)), Fixtures.SETTINGS)) {
+        try (var broker =
+                AdministeredBroker.leader(configure(Fixtures.unpack("0.3/backup", data)), Fixtures.SETTINGS)) {
             assertWhole("0.3/backup", broker);
         }
     }

@@ -20,7 +20,9 @@ class ReleasedApiTest {
         Set<String> current = JavaApi.of(Path.of(".."));
 
         for (String release : RELEASES)
-            assertThat(breaks(released(release + "/java-api.txt"), current)).as(release).isEmpty();
+            assertThat(breaks(released(release + "/java-api.txt"), current))
+                    .as(release)
+                    .isEmpty();
         // the former enum became an interface, which applications never implemented: see docs/operate/upgrade.md
         assertThat(breaks(released("0.1/java-api.txt"), current))
                 .filteredOn(line -> !line.startsWith("added: wire.ErrorCode requires"))
@@ -33,7 +35,9 @@ class ReleasedApiTest {
                 ServerApi.of(Path.of("../docs/reference/openapi.yaml"), Path.of("../docs/reference/metrics.md"));
 
         for (String release : RELEASES)
-            assertThat(breaks(released(release + "/server-api.txt"), current)).as(release).isEmpty();
+            assertThat(breaks(released(release + "/server-api.txt"), current))
+                    .as(release)
+                    .isEmpty();
     }
 
     @Test

@@ -66,7 +66,8 @@ abstract class ConsoleFixture {
                 .start();
         keepBusy(broker.port());
         shop = keep(new Shop(broker.port()));
-        broker.call("user set", "user", "ann", "roles", role == ConsoleRole.NONE ? List.of() : List.of(role.toString()));
+        broker.call(
+                "user set", "user", "ann", "roles", role == ConsoleRole.NONE ? List.of() : List.of(role.toString()));
         broker.setPassword("ann", broker.password);
         browser.open(broker.url()).logIn("ann", broker.password);
     }

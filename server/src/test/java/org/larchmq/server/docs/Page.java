@@ -18,7 +18,8 @@ record Page(Path file, String text) {
     /** The anchor is empty for a link to a whole file. */
     record Link(String text, Path target, String anchor) {
         boolean resolves() {
-            return Files.exists(target) && (anchor.isEmpty() || read(target).anchors().contains(anchor));
+            return Files.exists(target)
+                    && (anchor.isEmpty() || read(target).anchors().contains(anchor));
         }
     }
 

@@ -44,7 +44,8 @@ class UnpackedDistributionIT {
         List<Path> pages = Checkout.files(home, ".md");
         assertThat(pages).contains(home.resolve("README.md"), home.resolve("samples/README.md"));
         assertThat(pages.stream()
-                        .flatMap(page -> Page.read(page).brokenLinks().map(link -> home.relativize(page) + ": " + link)))
+                        .flatMap(
+                                page -> Page.read(page).brokenLinks().map(link -> home.relativize(page) + ": " + link)))
                 .as("links to files that only a checkout has")
                 .isEmpty();
     }
@@ -65,7 +66,8 @@ class UnpackedDistributionIT {
     @Test
     void everyFileOfTheRepositoryHasItsChecksum() throws IOException {
         try (Stream<Path> files = Files.walk(home.resolve("repository"))) {
-            assertThat(files.filter(file -> Files.isRegularFile(file) && !file.toString().endsWith(".sha1")))
+            assertThat(files.filter(file ->
+                            Files.isRegularFile(file) && !file.toString().endsWith(".sha1")))
                     .isNotEmpty()
                     .allSatisfy(file -> {
                         byte[] digest = MessageDigest.getInstance("SHA-1").digest(Files.readAllBytes(file));
@@ -83,14 +85,17 @@ class UnpackedDistributionIT {
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 assertThat(zip.stream().map(ZipEntry::getName))
                         .as("%s", jar)
-                        .noneMatch(name -> name.startsWith("org/larchmq/bench") || name.startsWith("org/larchmq/checker"));
+                        .noneMatch(
+                                name -> name.startsWith("org/larchmq/bench") || name.startsWith("org/larchmq/checker"));
             }
         }
     }
 
     @Test
     void theHelpListsTheLoadGeneratorButNotTheRigs() throws Exception {
-        assertThat(output("--help")).anyMatch(line -> line.startsWith("  perf ")).noneMatch(line -> line.startsWith("  rig"));
+        assertThat(output("--help"))
+                .anyMatch(line -> line.startsWith("  perf "))
+                .noneMatch(line -> line.startsWith("  rig"));
     }
 
     @Test

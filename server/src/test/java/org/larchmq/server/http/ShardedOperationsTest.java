@@ -368,8 +368,11 @@ class ShardedOperationsTest {
         assertThat(c.larchmq("receive", "billing.typed", "--timeout", "60").out())
                 .contains("hello");
 
-        Map<String, String> login =
-                Map.of("id", "one", "verifier", ScramVerifier.of(main.password, ScramVerifier.MIN_ITERATIONS).text());
+        Map<String, String> login = Map.of(
+                "id",
+                "one",
+                "verifier",
+                ScramVerifier.of(main.password, ScramVerifier.MIN_ITERATIONS).text());
         var factory = new LarchConnectionFactory("tcp://127.0.0.1:" + b.port());
         AdminClient admin = main.addUser("boss", "admin");
         assertThatThrownBy(() -> admin.call("connection admit", login)).hasMessageContaining("only the owner");

@@ -44,7 +44,8 @@ class JsonInputTest {
     @Test
     void unusualPartsOfADocumentDoNotHideItsOtherValues() {
         String deep = "[".repeat(2_000) + "]".repeat(2_000);
-        String document = "\uFEFF{\"deep\":%s,\"%s\":%s,\"a\":1}".formatted(deep, "n".repeat(70_000), "9".repeat(5_000));
+        String document =
+                "\uFEFF{\"deep\":%s,\"%s\":%s,\"a\":1}".formatted(deep, "n".repeat(70_000), "9".repeat(5_000));
 
         assertThat(JsonPath.parse("$.a").select(document)).isEqualTo("1");
         assertThat(JsonPath.parse("$.deep").select(document)).isEqualTo(deep);

@@ -125,8 +125,7 @@ class LeaderCallsTest {
     private Access awaitOnFollower(String user) {
         Access access =
                 follower.administration.node().settings().authenticator().access();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> access.rules().consoleRole(user) == ConsoleRole.ADMIN);
+        await().atMost(Duration.ofMinutes(1)).until(() -> access.rules().consoleRole(user) == ConsoleRole.ADMIN);
         return access;
     }
 

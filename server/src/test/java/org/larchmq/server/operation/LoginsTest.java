@@ -128,7 +128,8 @@ class LoginsTest {
     }
 
     private static AccessRules rulesWith(String password) {
-        String verifier = ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
+        String verifier =
+                ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
         return AccessRules.FRESH.withUser("ann", user -> user.withVerifier(verifier));
     }
 

@@ -58,7 +58,8 @@ class BrokerProcessTest {
             try (LarchProcess second = start(data)) {
                 assertRefused(second, data.toString());
             }
-            assertThat(TestBrokers.run("verify", "--data=" + data)).contains("exit code 1\n", "larchmq: ", data.toString());
+            assertThat(TestBrokers.run("verify", "--data=" + data))
+                    .contains("exit code 1\n", "larchmq: ", data.toString());
             send(port, 1);
             assertThat(AdminClient.of(RunningBroker.read(data).orElseThrow()).call("overview", Map.of()))
                     .containsEntry("phase", "serving");

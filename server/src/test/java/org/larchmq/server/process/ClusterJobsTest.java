@@ -26,7 +26,8 @@ class ClusterJobsTest {
             brokers.start(second, "--port=0", "--seed=" + first.seed);
             first.process.awaitError("is now a voter (2 of 3)");
             Object before = purge(brokers, first);
-            assertThat(TestBrokers.run("cluster", "move", "--seed=" + first.seed)).startsWith("exit code 0\n");
+            assertThat(TestBrokers.run("cluster", "move", "--seed=" + first.seed))
+                    .startsWith("exit code 0\n");
             Object after = purge(brokers, second);
 
             assertThatThrownBy(() -> admin(second).call("job cancel", Map.of("id", before)))

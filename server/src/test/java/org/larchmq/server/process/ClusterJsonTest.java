@@ -51,8 +51,7 @@ class ClusterJsonTest {
     @Test
     void aStartingBrokerIsNotSaidToStandAlone(@TempDir Path directory) throws Exception {
         RunningBroker.here("127.0.0.1", 5680, "secret").starting().write(directory);
-        assertThat(TestBrokers.run("cluster", "ready", "--data=" + directory))
-                .contains("is starting");
+        assertThat(TestBrokers.run("cluster", "ready", "--data=" + directory)).contains("is starting");
     }
 
     @Test

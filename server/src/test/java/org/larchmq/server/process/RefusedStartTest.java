@@ -76,7 +76,8 @@ class RefusedStartTest {
     void aWrongSeedAndAMemberStartedStandaloneGetARemedy() throws Exception {
         Path memberData = directory.resolve("member");
         try (AdministeredBroker member = AdministeredBroker.leader(memberData)) {
-            String seed = Files.readString(memberData.resolve(Directory.ADDRESS)).strip();
+            String seed =
+                    Files.readString(memberData.resolve(Directory.ADDRESS)).strip();
             assertRefused(
                     start(data, "--port=0", "--cluster=test", "--seed=127.0.0.1:" + member.port()),
                     "is not the port that a LarchMQ broker has");

@@ -77,13 +77,18 @@ public final class TestBrokers implements AutoCloseable {
 
     /** Waits until the brokers all vote, and have all that is committed. A replica that is in step may lack a second of that. */
     static void awaitWholeLog(List<String> addresses) {
-        await("all have the whole log").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
-            String status = statusAt(awaitLeader(addresses));
-            Matcher committed = COMMITTED.matcher(status);
-            if (!committed.find() || IN_STEP.matcher(status).results().count() != addresses.size()) return false;
-            String end = "\tlogEnd=" + committed.group(1) + "\t";
-            return addresses.stream().allMatch(address -> statusAt(address).contains(end));
-        });
+        await("all have the whole log")
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> {
+                    String status = statusAt(awaitLeader(addresses));
+                    Matcher committed = COMMITTED.matcher(status);
+                    if (!committed.find() || IN_STEP.matcher(status).results().count() != addresses.size())
+                        return false;
+                    String end = "\tlogEnd=" + committed.group(1) + "\t";
+                    return addresses.stream()
+                            .allMatch(address -> statusAt(address).contains(end));
+                });
     }
 
     /** Returns the address of the broker that leads, as soon as one does. */

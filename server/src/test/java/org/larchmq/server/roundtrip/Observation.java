@@ -124,7 +124,8 @@ final class Observation {
         }
         add("resends stored: " + (broker.unsettled(SeededContents.PAYMENTS) - payments), Aspect.DEDUPLICATION_WINDOWS);
 
-        Object job = Json.object(broker.call("message redrive", "queue", "DLQ").get("job")).get("id");
+        Object job = Json.object(broker.call("message redrive", "queue", "DLQ").get("job"))
+                .get("id");
         assertThat(broker.call("job show", "id", job, "wait", 10)).containsEntry("failed", 0L);
         for (Map<String, Object> delayed : broker.items("schedule list")) {
             broker.call("schedule move", "id", delayed.get("id"), "due", Instant.now());
@@ -151,14 +152,16 @@ final class Observation {
                     context,
                     () -> (Boolean) subscription.get("shared")
                             ? context.createSharedDurableConsumer(topic, name, selector)
-                            : context.createDurableConsumer(topic, name, selector, (Boolean) subscription.get("noLocal")));
+                            : context.createDurableConsumer(
+                                    topic, name, selector, (Boolean) subscription.get("noLocal")));
         }
     }
 
     private void consumeAndReplay(Map<String, Object> source, JMSContext context, Supplier<JMSConsumer> consumer)
             throws Exception {
         consume("delivered", source, context, consumer);
-        if (broker.items("destination retention", "destination", source.get("queue")).isEmpty()) return;
+        if (broker.items("destination retention", "destination", source.get("queue"))
+                .isEmpty()) return;
         Map<String, Object> seek = Json.of("destination", source.get("queue"), "to", "beginning");
         seek.putAll(source);
         seek.remove("queue");

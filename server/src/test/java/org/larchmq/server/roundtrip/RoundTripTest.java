@@ -67,7 +67,8 @@ class RoundTripTest {
         Original original = assertDoesNotThrow(() -> build(seed), "seed " + seed);
         return Stream.of(Operation.values())
                 .map(operation -> dynamicTest(operation + ", seed " + seed, () -> {
-                    try (AdministeredBroker broker = apply(operation, original, directory.resolve(operation + "-" + seed))) {
+                    try (AdministeredBroker broker =
+                            apply(operation, original, directory.resolve(operation + "-" + seed))) {
                         assertThat(Observation.ofState(broker).without(operation.lost))
                                 .as("the state after %s with seed %d", operation, seed)
                                 .containsExactlyElementsOf(original.state().without(operation.lost));
@@ -106,7 +107,8 @@ class RoundTripTest {
             case EXPORT_AND_IMPORT -> {}
         }
         AdministeredBroker broker = operation == Operation.RESTORE ? startConfigured(data) : start(data);
-        if (operation == Operation.EXPORT_AND_IMPORT) ok(broker.larchmq("import", original.export().toString()));
+        if (operation == Operation.EXPORT_AND_IMPORT)
+            ok(broker.larchmq("import", original.export().toString()));
         return broker;
     }
 

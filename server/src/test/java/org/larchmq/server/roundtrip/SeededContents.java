@@ -155,7 +155,9 @@ final class SeededContents {
     private void settle(JMSContext context, JMSConsumer consumer) throws Exception {
         for (int i = random.nextInt(3); i > 0; i--) consumer.receive(60_000);
         context.commit();
-        LarchMessages.onReturn(consumer.receive(60_000)).deadLetter("rejected").cause(new IllegalStateException("locked"));
+        LarchMessages.onReturn(consumer.receive(60_000))
+                .deadLetter("rejected")
+                .cause(new IllegalStateException("locked"));
         context.rollback();
         consumer.close();
         deadLetters++;
@@ -176,7 +178,8 @@ final class SeededContents {
             }
             context.commit();
         }
-        broker.call("schedule move", "id", broker.items("schedule list").get(0).get("id"), "due", "2099-01-01T00:00:00Z");
+        broker.call(
+                "schedule move", "id", broker.items("schedule list").get(0).get("id"), "due", "2099-01-01T00:00:00Z");
     }
 
     /** @param isPersistent false leaves it to chance */
@@ -189,7 +192,8 @@ final class SeededContents {
                 .setPriority(random.nextInt(4) == 0 ? random.nextInt(10) : 4)
                 .setTimeToLive(random.nextBoolean() ? 0 : DAY);
         if (random.nextInt(3) == 0) producer.setProperty("JMSXGroupID", "g" + random.nextInt(2));
-        if (random.nextInt(3) == 0) producer.setJMSCorrelationID("c" + sent).setJMSReplyTo(context.createQueue("replies"));
+        if (random.nextInt(3) == 0)
+            producer.setJMSCorrelationID("c" + sent).setJMSReplyTo(context.createQueue("replies"));
         producer.send(to, message(context, sent++ % KINDS));
     }
 

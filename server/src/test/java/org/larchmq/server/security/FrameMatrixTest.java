@@ -175,7 +175,12 @@ class FrameMatrixTest {
                 NOTHING,
                 take.andThen(s -> s.peer.write(
                         FrameType.CLAIM_GROUPS, out -> out.putInt(ID).putInt(0).putByte(0))));
-        row(FrameType.RECLAIM, "", "consume", NOTHING, take.andThen(s -> s.peer.write(new ReclaimFrame(ID, ID, 1)::encode)));
+        row(
+                FrameType.RECLAIM,
+                "",
+                "consume",
+                NOTHING,
+                take.andThen(s -> s.peer.write(new ReclaimFrame(ID, ID, 1)::encode)));
         row(
                 FrameType.DRAIN,
                 "",

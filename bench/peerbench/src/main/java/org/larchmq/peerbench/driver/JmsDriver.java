@@ -78,7 +78,9 @@ final class JmsDriver implements Driver {
             @Override
             public void onMessage(Message message) {
                 try {
-                    if (style == Style.FAILING && !message.getJMSRedelivered() && ++firstDeliveries % FAILS_EVERY == 0) {
+                    if (style == Style.FAILING
+                            && !message.getJMSRedelivered()
+                            && ++firstDeliveries % FAILS_EVERY == 0) {
                         session.recover(); // an exception would measure each client's logging
                         return;
                     }

@@ -239,7 +239,8 @@ public class LarchMessage extends MessageHeaders {
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
         return Math.max(
-                deliverAtMillis(ExtensionProperties.DELIVER_AT), deliverAtMillis(ExtensionProperties.ARTEMIS_DELIVER_AT));
+                deliverAtMillis(ExtensionProperties.DELIVER_AT),
+                deliverAtMillis(ExtensionProperties.ARTEMIS_DELIVER_AT));
     }
 
     private long deliverAtMillis(String name) throws JMSException {

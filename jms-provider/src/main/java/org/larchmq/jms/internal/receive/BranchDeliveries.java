@@ -32,7 +32,9 @@ final class BranchDeliveries {
         if (!by.equals(branch)) return;
         for (ConsumerInbox consumer : consumers) {
             if (!consumer.seen().isEmpty())
-                byConsumer.computeIfAbsent(consumer, ConsumerInbox::newSeenMessages).addAll(consumer.seen());
+                byConsumer
+                        .computeIfAbsent(consumer, ConsumerInbox::newSeenMessages)
+                        .addAll(consumer.seen());
         }
     }
 

@@ -55,7 +55,8 @@ final class Requeue {
      * @param ofBranch what an XA rollback has requeued besides; null if nothing may be reclaimed
      * @param isOwnUnit whether the consumers know all that is requeued
      */
-    void plan(Iterable<ConsumerInbox> consumers, @Nullable Map<ConsumerInbox, SeenMessages> ofBranch, boolean isOwnUnit) {
+    void plan(
+            Iterable<ConsumerInbox> consumers, @Nullable Map<ConsumerInbox, SeenMessages> ofBranch, boolean isOwnUnit) {
         for (ConsumerInbox consumer : consumers) {
             if (!consumer.isTracked()) continue;
             Part part = new Part(consumer);

@@ -51,16 +51,14 @@ class AssociationsTest {
     void connectionsThatWereLostAndNeverClosedLeaveNothing() throws Exception {
 
         BrokerSettings settings = TestSettings.small(data);
-        try (Broker broker =
-                Broker.startInMemory(settings, 64 << 20)) {
+        try (Broker broker = Broker.startInMemory(settings, 64 << 20)) {
             XAConnection lost = connect(broker);
             for (int i = 0; i < MANY; i++) {
                 lost.createXASession().getXAResource().start(new Branch(i), XAResource.TMNOFLAGS);
             }
         }
         assertThat(associations.size()).isEqualTo(MANY);
-        try (Broker broker =
-                        Broker.startInMemory(settings, 64 << 20);
+        try (Broker broker = Broker.startInMemory(settings, 64 << 20);
                 XAConnection connection = connect(broker);
                 XASession session = connection.createXASession()) {
             for (int i = 0; i < MANY; i++) {
