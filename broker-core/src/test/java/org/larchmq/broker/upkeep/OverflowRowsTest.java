@@ -63,7 +63,7 @@ class OverflowRowsTest {
 
     private OverflowRows overflow(Destination of, long oldestInMemory) {
         BranchPlaces places = new BranchPlaces(state, journal);
-        return new OverflowRows(journal, places, Runnable::run, of, of.lane(4), oldestInMemory);
+        return new OverflowRows(journal, places, row -> false, Runnable::run, of, of.lane(4), oldestInMemory);
     }
 
     private static List<Waiting> waiting(Subscription subscription) {

@@ -44,10 +44,11 @@ class JdbcDiscoveryTest {
         String server =
                 Objects.requireNonNull(System.getenv("LARCHMQ_TEST_" + product), "see .ci/setup.d/databases.sh");
         boolean isPostgres = product.equals("POSTGRESQL");
-        url = server + (isPostgres ? "postgres?currentSchema=" : "") + name;
+        String withoutTls = "?sslMode=disable"; // the test server has no certificate
+        url = server + (isPostgres ? "postgres?currentSchema=" + name : name + withoutTls);
         schema = isPostgres ? "SCHEMA " + name : name + ".*";
         admin = DriverManager.getConnection(
-                isPostgres ? url : server, "larchmq", System.getenv("LARCHMQ_TEST_DATABASE_PASSWORD"));
+                isPostgres ? url : server + withoutTls, "larchmq", System.getenv("LARCHMQ_TEST_DATABASE_PASSWORD"));
         execute("CREATE SCHEMA " + name);
         execute("CREATE USER " + name + (isPostgres ? " PASSWORD '" : " IDENTIFIED BY '") + password + "'");
         execute("GRANT " + (isPostgres ? "USAGE" : "SHOW VIEW") + " ON " + schema + " TO " + name);
