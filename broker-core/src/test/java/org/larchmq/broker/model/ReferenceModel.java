@@ -277,8 +277,9 @@ final class ReferenceModel {
     private void deadLetter(Copy copy, Dest queue, String reason) {
         Copy letter = duplicate(copy, queue.queue());
         letter.wasDeadLettered = true;
-        letter.origin = copy.sub;
-        letter.reason = reason;
+        boolean isArchived = reason.equals("expired") && !copy.reason.isEmpty();
+        letter.origin = isArchived ? copy.origin : copy.sub;
+        letter.reason = isArchived ? copy.reason : reason;
         retainForwarded(letter);
         settle(copy);
     }
