@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import static org.larchmq.server.roundtrip.Observation.Aspect.DEDUPLICATION_WINDOWS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.DELIVERY_COUNTS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.NON_PERSISTENT_MESSAGES;
+import static org.larchmq.server.roundtrip.Observation.Aspect.SETTINGS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.STORE_TIMES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.UNDECIDED_TRANSACTIONS;
 
@@ -38,8 +39,12 @@ class RoundTripTest {
     private record Original(Path data, Path backup, Path export, Observation state, Observation use) {}
 
     private enum Operation {
+        /** Non-persistent messages survive it, but may follow later persistent ones, as the specification allows. */
+        GRACEFUL_RESTART(NON_PERSISTENT_MESSAGES),
+        UNRELATED_SETTING(NON_PERSISTENT_MESSAGES),
         LOST_CATALOG(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
         RESTORE(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
+        RESTORE_WITHOUT_CONFIGURATION(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS, SETTINGS),
         EXPORT_AND_IMPORT(STORE_TIMES, DELIVERY_COUNTS, UNDECIDED_TRANSACTIONS, DEDUPLICATION_WINDOWS);
 
         /** What the manual says that it does not keep. */
@@ -102,13 +107,18 @@ class RoundTripTest {
 
     private static AdministeredBroker apply(Operation operation, Original original, Path data) throws Exception {
         switch (operation) {
+            case GRACEFUL_RESTART, UNRELATED_SETTING -> copy(original.data(), data, file -> true);
             case LOST_CATALOG -> copy(original.data(), data, file -> !file.startsWith("catalog"));
-            case RESTORE -> copy(original.backup(), data, file -> true);
+            case RESTORE, RESTORE_WITHOUT_CONFIGURATION -> copy(original.backup(), data, file -> true);
             case EXPORT_AND_IMPORT -> {}
         }
         AdministeredBroker broker = operation == Operation.RESTORE ? startConfigured(data) : start(data);
         if (operation == Operation.EXPORT_AND_IMPORT)
             ok(broker.larchmq("import", original.export().toString()));
+        if (operation == Operation.UNRELATED_SETTING) {
+            ok(broker.larchmq("destination", "set", "unrelated", "retention.time", "1h"));
+            ok(broker.larchmq("destination", "unset", "unrelated"));
+        }
         return broker;
     }
 
