@@ -5242,6 +5242,7 @@ components:
       - maxMessageBytes
       - withoutReceiver
       - withoutOrigin
+      - duplicates
       properties:
         imported:
           type: integer
@@ -5252,6 +5253,8 @@ components:
         withoutReceiver:
           type: integer
         withoutOrigin:
+          type: integer
+        duplicates:
           type: integer
         shard:
           type: string

@@ -10,6 +10,8 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAResource;
@@ -24,6 +26,7 @@ import org.larchmq.jms.extension.LocalTransactionListener;
 import org.larchmq.jms.extension.Outgoing;
 import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
 import org.larchmq.protocol.rocketmq.remoting.RawRemotingClient;
+import org.larchmq.server.json.Json;
 
 /** Sends a persistent message to a queue in each of the ways that a broker offers. A refusal is thrown with its reason. */
 final class Entrances implements AutoCloseable {
@@ -37,7 +40,8 @@ final class Entrances implements AutoCloseable {
         AMQP_TRANSACTION,
         ROCKETMQ_REMOTING,
         ROCKETMQ_GRPC,
-        MESSAGE_SEND
+        MESSAGE_SEND,
+        IMPORT
     }
 
     private record Branch(byte[] getGlobalTransactionId, byte[] getBranchQualifier, int getFormatId) implements Xid {}
@@ -90,6 +94,7 @@ final class Entrances implements AutoCloseable {
                     new RawGrpcClient(socket, "%QUEUE%" + queue).send(body, properties);
                 }
             }
+            case IMPORT -> importLine(Map.of("destination", queue, "body", body, "properties", properties));
             case MESSAGE_SEND ->
                 broker.call("message send", "destination", queue, "text", body, "properties", properties);
         }
@@ -129,6 +134,14 @@ final class Entrances implements AutoCloseable {
                         .prepare(messages)
                         .commit();
         }
+    }
+
+    /** Returns the summary. */
+    String importLine(Map<String, Object> line) throws IOException {
+        Path file = Files.writeString(broker.data.resolve("import.jsonl"), Json.text(line));
+        AdministeredBroker.Ran ran = broker.larchmq("import", file.toString());
+        if (ran.exitCode() != 0) throw new IOException(ran.err());
+        return ran.out();
     }
 
     private static Message message(Session session, String body, Map<String, String> properties) throws JMSException {

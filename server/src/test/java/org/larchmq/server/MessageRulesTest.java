@@ -17,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -142,6 +143,24 @@ class MessageRulesTest {
 
         assertThat(broker.items("message browse", "queue", name, "retained", true, "selector", "order = '4711'"))
                 .hasSize(1);
+    }
+
+    @Test
+    void anImportCountsDuplicatesAndLeavesAnExportedMessageUnchanged() throws Exception {
+        Map<String, Object> properties = Map.of("JMS_LARCH_DEDUP_ID", "first");
+        Map<String, Object> exported = Map.of("destination", name, "id", "ID:1f-1", "properties", properties);
+        send(Entrance.PLAIN, Map.of("JMS_LARCH_DEDUP_ID", "first"));
+        set("expiry.timeToLive", "10min");
+
+        assertThat(entrances.importLine(Map.of("destination", name, "properties", properties)))
+                .contains("1 of them dropped as duplicates");
+        assertThat(entrances.importLine(exported)).doesNotContain("duplicates");
+
+        assertThat(broker.unsettled(name)).isEqualTo(2);
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            for (int i = 0; i < 2; i++)
+                assertThat(receive(consumer).getJMSExpiration()).isZero();
+        }
     }
 
     private void send(Entrance entrance, Map<String, String> properties) throws Exception {

@@ -52,6 +52,11 @@ public final class ExtensionRules {
         }
     }
 
+    /** Whether the property asks for a delivery time; see {@link #deliverAtMillis}. */
+    public static boolean schedules(String name) {
+        return name.equals(DELIVER_AT) || name.equals(ARTEMIS_DELIVER_AT);
+    }
+
     /** Ignoring the scheduler properties of ActiveMQ Classic would deliver the message early. */
     private static void checkNotScheduled(String name, Object value) {
         if (value.toString().matches("0?")) return;

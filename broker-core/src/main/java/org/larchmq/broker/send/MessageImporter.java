@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.backlog.Backlog;
 import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
@@ -81,7 +82,7 @@ public final class MessageImporter {
             endUpload(uploadId);
             throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
         }
-        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes(), 0, 0);
+        return new ImportedMessage.Result(0, "", sends.admission.maxMessageBytes(), 0, 0, 0);
     }
 
     /**
@@ -94,12 +95,13 @@ public final class MessageImporter {
         int stored = 0;
         int withoutReceiver = 0;
         int withoutOrigin = 0;
+        int duplicates = 0;
         String rejection = "";
         try {
             for (ImportedMessage message : messages) {
                 checkPlacement(message);
                 Map<Destination, Set<Subscription>> recipients = resolveTarget(message);
-                if (!dryRun) store(client, message, recipients, content(message.content(), uploadId));
+                if (!dryRun && !store(client, message, recipients, content(message.content(), uploadId))) duplicates++;
                 stored++;
                 if (!holders.hasReceiver(message, recipients)) withoutReceiver++;
                 if (holders.lacksOrigin(message)) withoutOrigin++;
@@ -111,10 +113,11 @@ public final class MessageImporter {
             endUpload(uploadId);
         }
         return new ImportedMessage.Result(
-                stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin);
+                stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin, duplicates);
     }
 
-    private void store(
+    /** Returns false for a duplicate. */
+    private boolean store(
             Client client,
             ImportedMessage message,
             Map<Destination, Set<Subscription>> recipients,
@@ -129,7 +132,7 @@ public final class MessageImporter {
             Destination target = shard.state().find(message.isTopic(), message.name());
             for (Backlog backlog : backlogs.filledBy(target)) admit(backlog, client, content);
             long queueOffset = shard.state().nextQueueOffset(target.id(), content.priority());
-            publish(client, message, target, content);
+            if (!publish(client, message, target, content)) return false;
             if (shard.state().nextQueueOffset(target.id(), content.priority()) > queueOffset)
                 holders.releaseUnlessRetained(target, message, queueOffset);
         } else {
@@ -139,6 +142,7 @@ public final class MessageImporter {
             });
             recipients.forEach((topic, pending) -> holders.storeFor(pending, topic, message, content));
         }
+        return true;
     }
 
     /** A pattern exists only through its subscriptions. */
@@ -152,17 +156,20 @@ public final class MessageImporter {
             throw new ProtocolException(ErrorCode.LIMIT_REACHED, backlog.whyFull());
     }
 
-    private void publish(Client client, ImportedMessage message, Destination target, MessageRef content) {
+    private boolean publish(Client client, ImportedMessage message, Destination target, MessageRef content) {
         Trail trail = message.trail();
         if (trail != null && (!target.isTopic() || trail.outlivesExpiration())) {
             holders.storeWithTrail(target, trail, message, content);
-        } else {
-            boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis();
-            Answer.Refused refused = sends.admission.admitCopy(target, content, isScheduled);
-            if (refused != null) throw new ProtocolException(refused.code(), refused.why());
-            if (isScheduled) makeIdUnique(content);
-            sends.writer.store(client, target, content, null, isScheduled);
+            return true;
         }
+        boolean isScheduled = content.deliveryTimeMillis() > shard.clock().currentTimeMillis();
+        Answer.Refused refused = message.isNew()
+                ? sends.admission.admitNew(target, content, isScheduled)
+                : sends.admission.admitCopy(target, content, isScheduled);
+        if (refused != null) throw new ProtocolException(refused.code(), refused.why());
+        if (isScheduled) makeIdUnique(content);
+        Fingerprint id = message.isNew() ? sends.writer.idOf(target, content) : null;
+        return sends.writer.store(client, target, content, id, isScheduled);
     }
 
     /** A delayed message is read, moved and cancelled by its id alone, so a copy must not share that with its original. */

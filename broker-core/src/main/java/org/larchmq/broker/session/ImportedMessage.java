@@ -15,6 +15,7 @@ import org.larchmq.message.Trail;
  * @param retained       whether the destination's retention keeps it, if there is one
  * @param trail          its history as a dead letter or moved message
  * @param deadLetteredBy the durable subscription to which it is redriven
+ * @param isNew          whether it is admitted like a sent message; otherwise it is a copy, which stays unchanged
  */
 @NullMarked
 public record ImportedMessage(
@@ -25,10 +26,11 @@ public record ImportedMessage(
         boolean retained,
         @Nullable Trail trail,
         @Nullable SubscriptionRef deadLetteredBy,
+        boolean isNew,
         MessageRef content) {
     /** A message for a queue, or for all subscriptions of a topic. */
     public ImportedMessage(boolean isTopic, String name, MessageRef content) {
-        this(isTopic, name, List.of(), false, true, null, null, content);
+        this(isTopic, name, List.of(), false, true, null, null, false, content);
     }
 
     /** Whether it returns to particular subscriptions or to retention, instead of being published. */
@@ -47,6 +49,13 @@ public record ImportedMessage(
      * @param maxMessageBytes the broker's limits.maxMessage
      * @param withoutReceiver accepted messages that no subscription selects and no retention keeps
      * @param withoutOrigin   accepted dead letters whose subscription is missing or ambiguous
+     * @param duplicates      accepted messages that were dropped for their deduplication ID
      */
-    public record Result(int imported, String rejection, int maxMessageBytes, int withoutReceiver, int withoutOrigin) {}
+    public record Result(
+            int imported,
+            String rejection,
+            int maxMessageBytes,
+            int withoutReceiver,
+            int withoutOrigin,
+            int duplicates) {}
 }

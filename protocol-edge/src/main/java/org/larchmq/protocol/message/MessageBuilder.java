@@ -125,8 +125,7 @@ public final class MessageBuilder {
         if (properties.size() == MAX_PROPERTIES)
             throw ProtocolException.malformed("a message has at most " + MAX_PROPERTIES + " properties");
         ExtensionRules.check(name, value);
-        if (value != null
-                && (name.equals(ExtensionRules.DELIVER_AT) || name.equals(ExtensionRules.ARTEMIS_DELIVER_AT))) {
+        if (value != null && ExtensionRules.schedules(name)) {
             deliveryTime(ExtensionRules.deliverAtMillis(name, value));
         }
         properties.put(name, value != null && name.equals(GroupId.PROPERTY) ? value.toString() : value);

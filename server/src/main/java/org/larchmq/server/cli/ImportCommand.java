@@ -81,6 +81,7 @@ final class ImportCommand implements Callable<Integer> {
         Map<String, Object> result = Json.of("summary", describe(done), "count", done.messages());
         result.putAll(Json.of("expired", done.expired(), "withoutReceiver", done.withoutReceiver()));
         result.putAll(Json.of("withoutOrigin", done.withoutOrigin(), "definitions", done.definitions()));
+        result.put("duplicates", done.duplicates());
         output.printDone(spec.commandLine().getOut(), result);
         return ExitCodes.OK;
     }
@@ -90,6 +91,7 @@ final class ImportCommand implements Callable<Integer> {
         text.append(Words.count(done.messages(), "message"));
         if (done.expired() > 0) text.append(", " + done.expired() + " of them already expired");
         if (done.withoutReceiver() > 0) text.append(", " + done.withoutReceiver() + " of them without a receiver");
+        if (done.duplicates() > 0) text.append(", " + done.duplicates() + " of them dropped as duplicates");
         if (done.definitions() > 0) text.append(", and " + Words.count(done.definitions(), "definition"));
         if (done.withoutOrigin() > 0) {
             text.append("; " + Words.count(done.withoutOrigin(), "dead letter")

@@ -13,11 +13,13 @@ import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
+import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Units;
 import org.larchmq.message.Utf8;
@@ -94,14 +96,19 @@ public final class LineParser {
         if (!subscriptions.isEmpty() && !destination.isTopic())
             throw LineFields.mustBe("destination", "topic://NAME if there is a subscription");
         Optional<LineFields> trail = fields.object("trail").map(json -> new LineFields(json, TRAIL_FIELDS));
+        boolean consumed = fields.flag("consumed").orElse(false);
+        boolean retained = fields.flag("retained").orElse(true);
+        boolean isNew =
+                fields.text("id").isEmpty() && trail.isEmpty() && subscriptions.isEmpty() && !consumed && retained;
         ImportedMessage message = new ImportedMessage(
                 destination.isTopic(),
                 destination.name(),
                 subscriptions,
-                fields.flag("consumed").orElse(false),
-                fields.flag("retained").orElse(true),
+                consumed,
+                retained,
                 trail.map(LineParser::trail).orElse(null),
                 trail.flatMap(LineParser::deadLetteredBy).orElse(null),
+                isNew,
                 encode(fields, isBodyUploaded));
         if (message.consumed() && !subscriptions.isEmpty())
             throw LineFields.mustBe("consumed", "left out if there is a subscription");
@@ -138,7 +145,7 @@ public final class LineParser {
                 new ByteWriter(512).putByte(MessageLayout.CURRENT_VERSION).putByte(type);
         out.putByte(flags).putByte(fields.number("priority", 9, DEFAULT_PRIORITY));
         out.putLong(fields.millis("timestamp", System.currentTimeMillis()));
-        out.putLong(fields.millis("expiration", 0)).putLong(fields.millis("deliveryTime", 0));
+        out.putLong(fields.millis("expiration", 0)).putLong(deliveryTimeMillis(fields, properties));
         out.putLong(id.producerId()).putLong(id.sequence());
         out.putInt(properties.get(MessageLayout.TAG_PROPERTY) instanceof String tag ? MessageLayout.tagHash(tag) : 0);
         out.putInt(0).putInt(0).putInt(0); // the three sizes, patched below
@@ -156,6 +163,27 @@ public final class LineParser {
         out.patchInt(MessageLayout.PROPERTY_SIZE, bodyAt - propertiesAt);
         out.patchInt(MessageLayout.BODY_SIZE, out.size() - bodyAt);
         return new MessageRef(out.toByteBuffer(), 0, out.size());
+    }
+
+    /**
+     * Checks the extension properties of a line without an ID as for a sent message, and applies those that schedule it. The
+     * properties of an exported line have taken effect before, and may predate a reschedule.
+     */
+    private static long deliveryTimeMillis(LineFields fields, Map<String, Object> properties) {
+        long latest = fields.millis("deliveryTime", 0);
+        if (fields.text("id").isPresent()) return latest;
+        for (Map.Entry<String, Object> property : properties.entrySet()) {
+            String name = property.getKey();
+            Object value = TypedValues.fromJson(property.getValue(), "property '" + Trail.cut(name, 60) + "'");
+            try {
+                ExtensionRules.check(name, value);
+            } catch (ProtocolException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+            if (value != null && ExtensionRules.schedules(name))
+                latest = Math.max(latest, ExtensionRules.deliverAtMillis(name, value));
+        }
+        return latest;
     }
 
     private static int bodyType(LineFields fields) {

@@ -71,7 +71,7 @@ final class ShardedSends {
         if (owners.isEmpty()) return shards.ask(shards.self(), Map.of());
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         Map<String, Object> result = new HashMap<>();
-        Map<String, Long> counts = new HashMap<>(Map.of("withoutReceiver", 0L, "withoutOrigin", 0L));
+        Map<String, Long> counts = new HashMap<>(Map.of("withoutReceiver", 0L, "withoutOrigin", 0L, "duplicates", 0L));
         long began = System.nanoTime();
         for (int start = 0, end = 0; start < lines.size(); start = end) {
             while (end < lines.size() && owners.get(end).equals(owners.get(start))) end++;

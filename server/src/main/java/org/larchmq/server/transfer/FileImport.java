@@ -23,6 +23,7 @@ public final class FileImport {
      * @param expired            messages whose expiration has passed
      * @param withoutReceiver    messages that no subscription selects and no retention keeps
      * @param withoutOrigin      dead letters whose subscription is missing or ambiguous
+     * @param duplicates         messages that were dropped for their deduplication ID
      * @param skippedDefinitions those that do not apply, because all messages go to one destination
      */
     public record Summary(
@@ -30,6 +31,7 @@ public final class FileImport {
             long expired,
             long withoutReceiver,
             long withoutOrigin,
+            long duplicates,
             long definitions,
             long skippedDefinitions) {}
 
@@ -61,7 +63,7 @@ public final class FileImport {
         // the broker has counted without the file's subscriptions and retention
         Summary summary = found.definitions() == 0
                 ? found
-                : new Summary(found.messages(), found.expired(), 0, 0, found.definitions(), 0);
+                : new Summary(found.messages(), found.expired(), 0, 0, 0, found.definitions(), 0);
         return new Validation(summary, check.invalidLines(), check.hasStoppedAsking());
     }
 

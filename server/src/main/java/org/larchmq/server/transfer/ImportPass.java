@@ -31,6 +31,7 @@ abstract class ImportPass implements FileEntries.Handler {
     private long expired;
     private long withoutReceiver;
     private long withoutOrigin;
+    private long duplicates;
     private long definitions;
     private long skippedDefinitions;
 
@@ -68,7 +69,7 @@ abstract class ImportPass implements FileEntries.Handler {
 
     FileImport.Summary summary() {
         return new FileImport.Summary(
-                messages, expired, withoutReceiver, withoutOrigin, definitions, skippedDefinitions);
+                messages, expired, withoutReceiver, withoutOrigin, duplicates, definitions, skippedDefinitions);
     }
 
     static Pending pending(long number, Map<String, Object> line, ImportedMessage message) throws IOException {
@@ -107,6 +108,7 @@ abstract class ImportPass implements FileEntries.Handler {
             expired += accepted.stream().filter(Pending::isExpired).count();
             withoutReceiver += number(result, "withoutReceiver");
             withoutOrigin += number(result, "withoutOrigin");
+            duplicates += number(result, "duplicates");
             accepted.clear();
             if (isRejected && !batch.isEmpty())
                 invalid(batch.remove(0).number(), String.valueOf(result.get("rejection")));

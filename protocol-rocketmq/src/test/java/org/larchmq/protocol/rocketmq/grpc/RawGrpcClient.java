@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.larchmq.message.ByteReader;
@@ -25,6 +26,8 @@ public final class RawGrpcClient {
             WINDOW_UPDATE = 8,
             END_STREAM = 1,
             END_HEADERS = 4;
+
+    private static final int MAX_FRAME_BYTES = 16 << 10;
 
     private final Socket socket;
     private final String topic;
@@ -76,7 +79,10 @@ public final class RawGrpcClient {
                         .putByte(path.length)
                         .putBytes(path)
                         .toByteArray());
-        write(DATA, END_STREAM, data);
+        int from = 0;
+        for (; data.length - from > MAX_FRAME_BYTES; from += MAX_FRAME_BYTES)
+            write(DATA, 0, Arrays.copyOfRange(data, from, from + MAX_FRAME_BYTES));
+        write(DATA, END_STREAM, Arrays.copyOfRange(data, from, data.length));
     }
 
     void cancel() {
