@@ -58,8 +58,8 @@ final class Publisher {
     }
 
     /** Publishes scheduled messages whose delivery time has come. */
-    void publish(DueMessages due) {
-        schedule.remove(queues.entryOffset(), due);
+    void publishDue(long entryOffset, DueMessages due) {
+        schedule.remove(entryOffset, due);
         for (DueMessages.Due message : due.messages()) publish(NewMessage.of(message), message.queueOffset(), null);
     }
 

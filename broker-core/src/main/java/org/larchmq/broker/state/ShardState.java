@@ -126,7 +126,7 @@ public final class ShardState implements StateMachine {
         else if (entry instanceof TopologyEntry change) apply(physicalOffset, change);
         else if (entry instanceof CrossShardEntry decision) crossShard.apply(decision);
         else if (entry instanceof PlacementEntry.PartitionsReleased release) released.apply(release);
-        else if (entry instanceof ScheduleEntry.DelayDue due) publisher.publish(due.due());
+        else if (entry instanceof ScheduleEntry.DelayDue due) publisher.publishDue(physicalOffset, due.due());
         else if (entry instanceof ScheduleEntry.DelayCancelled cancelled) schedule.apply(physicalOffset, cancelled);
         else if (entry instanceof HalfEntry half) halves.apply(physicalOffset, entryBytes, half);
         else if (entry instanceof ShardEntry shard) apply(shard);
