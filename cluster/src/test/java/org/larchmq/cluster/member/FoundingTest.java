@@ -49,6 +49,8 @@ class FoundingTest {
 
     private void decideAloneAndDeleteTheEntries() {
         SimulatedBroker alone = SimulatedBroker.on(disk, clock);
+        // as on a full disk, or in release 0.3: only the catalog keeps the outcomes
+        alone.shard.state().hasDiskSpaceWhile(() -> false);
         for (int sequence = 0; sequence < DECISIONS; sequence++) {
             alone.journal().append(new HalfDecided(2, sequence, DECISION, List.of()));
         }

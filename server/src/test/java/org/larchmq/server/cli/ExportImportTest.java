@@ -175,7 +175,7 @@ class ExportImportTest {
                 {"body":5} | 'body' must be
                 {"body":{"a":[1]}} | map entry 'a'
                 {"properties":{"n":{"byte":300}}} | not a valid byte
-                {"properties":{"JMSXGroupID":"%s"}} | at most 256 bytes
+                {"properties":{"JMSXGroupID":"%s"}} | 257 bytes, and at most 256
                 {"body":"%s"} | limits.maxMessage
                 """.formatted("g".repeat(257), "x".repeat(2 << 20)).lines().toList();
         String lines = cases.stream()
