@@ -27,7 +27,6 @@ import org.larchmq.protocol.connection.ProtocolPort;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.cli.LarchCommand;
 import org.larchmq.server.config.Configuration;
-import org.larchmq.server.json.Json;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.process.Administration;
 import org.larchmq.server.process.RunningBroker;
@@ -36,7 +35,7 @@ import org.larchmq.server.security.Security;
 import org.larchmq.tls.TlsFiles;
 
 /** A broker with its security and administration in the test's process, put together as {@code larchmq start} does it. */
-public final class AdministeredBroker implements AutoCloseable {
+public final class AdministeredBroker implements TestedBroker, AutoCloseable {
     public static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -136,6 +135,7 @@ public final class AdministeredBroker implements AutoCloseable {
         return administration.localUrl();
     }
 
+    @Override
     public int port() {
         return broker.port();
     }
@@ -149,19 +149,9 @@ public final class AdministeredBroker implements AutoCloseable {
         return broker.protocolPort(setting);
     }
 
-    /** Calls an operation as the owner. @param arguments names and values in turn */
-    public Map<String, Object> call(String operation, Object... arguments) throws IOException {
-        return client(owner).call(operation, Json.of(arguments));
-    }
-
-    public List<Map<String, Object>> items(String operation, Object... arguments) throws IOException {
-        return Json.objects(call(operation, arguments).get("items"));
-    }
-
-    public long unsettled(String destination) throws IOException {
-        return (Long)
-                Json.object(call("destination show", "destination", destination).get("figures"))
-                        .get("unsettled");
+    @Override
+    public AdminClient ownerClient() {
+        return client(owner);
     }
 
     public AdminClient client(String token) {

@@ -31,6 +31,7 @@ public final class TestBrokers implements AutoCloseable {
 
     private final Path directory;
     private final List<Broker> brokers = new ArrayList<>();
+    private List<String> commonOptions = List.of();
 
     public static final class Broker {
         public final Path data;
@@ -48,7 +49,8 @@ public final class TestBrokers implements AutoCloseable {
     }
 
     /** Starts three that have the same log. The first one leads, even if a busy machine has caused an election meanwhile. */
-    public void startThree() throws Exception {
+    public void startThree(String... options) throws Exception {
+        commonOptions = List.of(options);
         start(add("data0"), "--port", "0", "--bootstrap");
         launch(add("data1"), "--port", "0", "--seed", get(0).seed);
         launch(add("data2"), "--port", "0", "--seed", get(0).seed);
@@ -129,6 +131,7 @@ public final class TestBrokers implements AutoCloseable {
 
     private void launch(Broker broker, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("start", "--cluster", "test", "--data", broker.data.toString()));
+        command.addAll(commonOptions);
         command.addAll(List.of(arguments));
         broker.process = LarchProcess.main(directory, command.toArray(new String[0]));
     }
@@ -147,7 +150,7 @@ public final class TestBrokers implements AutoCloseable {
         start(broker, "--port", "" + broker.port, "--set", "cluster.port=" + clusterPort, "--seed", seed.seed);
     }
 
-    Broker leader() {
+    public Broker leader() {
         return get(addresses().indexOf(awaitLeader(addresses())));
     }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.assertj.core.api.Assertions;
-import org.larchmq.server.AdministeredBroker;
+import org.larchmq.server.TestedBroker;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.process.AdminClient;
@@ -30,7 +30,9 @@ final class Observation {
     enum Aspect {
         SETTINGS,
         NON_PERSISTENT_MESSAGES,
+        ORDER_BETWEEN_DELIVERY_MODES,
         STORE_TIMES,
+        START_OF_RETAINED_RANGE,
         DELIVERY_COUNTS,
         UNDECIDED_TRANSACTIONS,
         DEDUPLICATION_WINDOWS
@@ -38,32 +40,35 @@ final class Observation {
 
     private record Fact(String text, Set<Aspect> aspects) {}
 
-    private final AdministeredBroker broker;
+    private final TestedBroker broker;
     private final AdminClient client;
     private final List<Fact> facts = new ArrayList<>();
 
-    private Observation(AdministeredBroker broker) {
+    private Observation(TestedBroker broker) {
         this.broker = broker;
-        this.client = broker.client(broker.owner);
+        this.client = broker.ownerClient();
     }
 
     /** Changes nothing. */
-    static Observation ofState(AdministeredBroker broker) throws IOException {
+    static Observation ofState(TestedBroker broker) throws IOException {
         Observation seen = new Observation(broker);
         seen.readState();
         return seen;
     }
 
     /** Resends, redrives, releases the delayed messages, consumes everything, and replays it. The facts have no IDs or times. */
-    static Observation ofUse(AdministeredBroker broker) throws Exception {
+    static Observation ofUse(TestedBroker broker) throws Exception {
         Observation seen = new Observation(broker);
         seen.use();
         return seen;
     }
 
     List<String> without(Set<Aspect> lost) {
+        boolean separatesModes = lost.contains(Aspect.ORDER_BETWEEN_DELIVERY_MODES);
         return facts.stream()
                 .filter(fact -> fact.aspects().stream().noneMatch(lost::contains))
+                .sorted(Comparator.comparing(
+                        fact -> separatesModes && fact.aspects().contains(Aspect.NON_PERSISTENT_MESSAGES)))
                 .map(Fact::text)
                 .toList();
     }
@@ -87,14 +92,14 @@ final class Observation {
             sources.add(Json.of("queue", address, "delayed", true));
             for (Map<String, Object> range : broker.items("destination retention", "destination", address)) {
                 add(address + " retains " + range.get("messages"));
-                add(address + " retains since " + range.get("since"), Aspect.STORE_TIMES);
+                add(address + " retains since " + range.get("since"), Aspect.STORE_TIMES, Aspect.START_OF_RETAINED_RANGE);
                 sources.add(Json.of("queue", address, "retained", true));
             }
             for (Map<String, Object> source : sources) readMessages(source);
         }
         add("settings for later " + broker.items("destination settings", "destination", "not.yet.used"));
         for (Map<String, Object> each : subscriptions()) {
-            each.keySet().removeAll(List.of("lag", "lagSeconds"));
+            each.keySet().removeAll(List.of("lag", "lagSeconds", "shards"));
             add(each.toString());
         }
         for (Map<String, Object> each : broker.items("transactions list"))

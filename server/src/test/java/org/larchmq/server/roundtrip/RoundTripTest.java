@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import static org.larchmq.server.roundtrip.Observation.Aspect.DEDUPLICATION_WINDOWS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.DELIVERY_COUNTS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.NON_PERSISTENT_MESSAGES;
+import static org.larchmq.server.roundtrip.Observation.Aspect.ORDER_BETWEEN_DELIVERY_MODES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.SETTINGS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.STORE_TIMES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.UNDECIDED_TRANSACTIONS;
@@ -13,6 +14,7 @@ import static org.larchmq.server.roundtrip.Observation.Aspect.UNDECIDED_TRANSACT
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -30,18 +32,17 @@ import org.larchmq.server.roundtrip.Observation.Aspect;
  * the same seed that was left alone. {@code -Dlarchmq.seed} selects the seed of the default tier.
  */
 class RoundTripTest {
-    private static final String CONFIGURATION_FILE = "larchmq.yaml";
-
     @TempDir
     Path directory;
 
     /** What an operation starts from: the directory of a stopped broker, and its backup and export. */
-    private record Original(Path data, Path backup, Path export, Observation state, Observation use) {}
+    private record Original(Path data, Path backup, Path export, Expectation expectation) {}
 
     private enum Operation {
         /** Non-persistent messages survive it, but may follow later persistent ones, as the specification allows. */
-        GRACEFUL_RESTART(NON_PERSISTENT_MESSAGES),
-        UNRELATED_SETTING(NON_PERSISTENT_MESSAGES),
+        GRACEFUL_RESTART(ORDER_BETWEEN_DELIVERY_MODES),
+        UNRELATED_CHANGES(ORDER_BETWEEN_DELIVERY_MODES),
+        DRY_RUNS_AND_REFUSALS(ORDER_BETWEEN_DELIVERY_MODES),
         LOST_CATALOG(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
         RESTORE(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
         RESTORE_WITHOUT_CONFIGURATION(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS, SETTINGS),
@@ -74,26 +75,13 @@ class RoundTripTest {
                 .map(operation -> dynamicTest(operation + ", seed " + seed, () -> {
                     try (AdministeredBroker broker =
                             apply(operation, original, directory.resolve(operation + "-" + seed))) {
-                        assertThat(Observation.ofState(broker).without(operation.lost))
-                                .as("the state after %s with seed %d", operation, seed)
-                                .containsExactlyElementsOf(original.state().without(operation.lost));
-                        assertThat(Observation.ofUse(broker).without(operation.lost))
-                                .as("further use after %s with seed %d", operation, seed)
-                                .containsExactlyElementsOf(original.use().without(operation.lost));
+                        original.expectation().verify(broker, operation.name(), operation.lost);
                     }
                 }));
     }
 
     private Original build(long seed) throws Exception {
-        Observation use;
-        try (AdministeredBroker untouched = startConfigured(directory.resolve("untouched-" + seed))) {
-            SeededContents.fill(untouched, seed);
-            use = Observation.ofUse(untouched);
-        }
-        assertThat(use.without(Set.of()))
-                .contains("resends stored: 0")
-                .anyMatch(fact -> fact.contains("replayed"))
-                .doesNotHaveDuplicates();
+        Observation use = Expectation.useOfTwin(directory.resolve("twin-" + seed), seed);
         Path backup = directory.resolve("backup-" + seed);
         Path export = directory.resolve("export-" + seed);
         try (AdministeredBroker broker = startConfigured(directory.resolve("original-" + seed))) {
@@ -101,13 +89,13 @@ class RoundTripTest {
             Observation state = Observation.ofState(broker);
             ok(broker.larchmq("backup", backup.toString()));
             ok(broker.larchmq("export", "--file", export.toString()));
-            return new Original(broker.data, backup, export, state, use);
+            return new Original(broker.data, backup, export, new Expectation(seed, state, use));
         }
     }
 
     private static AdministeredBroker apply(Operation operation, Original original, Path data) throws Exception {
         switch (operation) {
-            case GRACEFUL_RESTART, UNRELATED_SETTING -> copy(original.data(), data, file -> true);
+            case GRACEFUL_RESTART, UNRELATED_CHANGES, DRY_RUNS_AND_REFUSALS -> copy(original.data(), data, file -> true);
             case LOST_CATALOG -> copy(original.data(), data, file -> !file.startsWith("catalog"));
             case RESTORE, RESTORE_WITHOUT_CONFIGURATION -> copy(original.backup(), data, file -> true);
             case EXPORT_AND_IMPORT -> {}
@@ -115,16 +103,51 @@ class RoundTripTest {
         AdministeredBroker broker = operation == Operation.RESTORE ? startConfigured(data) : start(data);
         if (operation == Operation.EXPORT_AND_IMPORT)
             ok(broker.larchmq("import", original.export().toString()));
-        if (operation == Operation.UNRELATED_SETTING) {
-            ok(broker.larchmq("destination", "set", "unrelated", "retention.time", "1h"));
-            ok(broker.larchmq("destination", "unset", "unrelated"));
-        }
+        if (operation == Operation.UNRELATED_CHANGES) makeUnrelatedChanges(broker);
+        if (operation == Operation.DRY_RUNS_AND_REFUSALS) makeNoChanges(broker, original);
         return broker;
     }
 
+    /** Adds and removes a setting, subscriptions and a message. */
+    private static void makeUnrelatedChanges(AdministeredBroker broker) {
+        ok(run(broker, "destination set unrelated retention.time 1h"));
+        ok(run(broker, "destination unset unrelated"));
+        for (String topic : List.of("prices.eur", "prices.>")) {
+            ok(run(broker, "subscription create " + topic + " extra"));
+            ok(run(broker, "subscription delete extra --yes"));
+        }
+        ok(run(broker, "message send orders extra --properties label=extra"));
+        ok(run(broker, "message delete orders --selector label='extra' --yes"));
+        ok(run(broker, "message delete orders --selector label='extra' --retained --yes"));
+    }
+
+    private static void makeNoChanges(AdministeredBroker broker, Original original) {
+        for (String command : List.of(
+                "destination purge orders",
+                "destination purge orders --retained",
+                "destination delete ledger",
+                "message move orders paused",
+                "message redrive DLQ",
+                "subscription delete shared",
+                "seek orders --to beginning")) ok(run(broker, command + " --dry-run"));
+        for (String command : List.of(
+                "message send archive beyond-its-limit",
+                "message delete orders --selector label= --yes",
+                "destination set orders retention.time soon",
+                "subscription create prices.usd shared",
+                "seek orders --to 2001-01-01T00:00:00Z --yes")) {
+            assertThat(run(broker, command).exitCode()).as(command).isNotZero();
+        }
+        // The limit of 'archive' refuses the file.
+        assertThat(broker.larchmq("import", original.export().toString(), "--dry-run").exitCode()).isNotZero();
+    }
+
+    private static Ran run(AdministeredBroker broker, String command) {
+        return broker.larchmq(command.split(" "));
+    }
+
     private static AdministeredBroker startConfigured(Path data) throws Exception {
-        Files.writeString(Files.createDirectories(data).resolve(CONFIGURATION_FILE), SeededContents.CONFIGURATION);
-        return start(data);
+        return start(Expectation.configured(data));
     }
 
     private static AdministeredBroker start(Path data) throws Exception {

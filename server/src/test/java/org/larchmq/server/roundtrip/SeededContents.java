@@ -20,8 +20,8 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.jms.extension.LarchMessages;
-import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.Shop;
+import org.larchmq.server.TestedBroker;
 
 /**
  * Fills a broker with every kind of message and subscription. Two brokers with the same seed differ only in IDs and times, so each
@@ -57,24 +57,24 @@ final class SeededContents {
     /** Created after some messages, which are therefore only in its history. */
     private static final Subscription LATE = new Subscription("prices.eur", "late", "", "shared", "");
 
-    private final AdministeredBroker broker;
+    private final TestedBroker broker;
     private final Random random;
     private int sent;
     private long deadLetters;
 
     private record Subscription(String topic, String name, String client, String kind, String selector) {}
 
-    private SeededContents(AdministeredBroker broker, long seed) {
+    private SeededContents(TestedBroker broker, long seed) {
         this.broker = broker;
         this.random = new Random(seed);
     }
 
-    static void fill(AdministeredBroker broker, long seed) throws Exception {
+    static void fill(TestedBroker broker, long seed) throws Exception {
         new SeededContents(broker, seed).fill();
     }
 
     /** Without prefetch, so that only the received messages count as delivered. */
-    static JMSContext connect(AdministeredBroker broker, String clientId) {
+    static JMSContext connect(TestedBroker broker, String clientId) {
         JMSContext context = new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port() + "?prefetch=0")
                 .createContext(JMSContext.SESSION_TRANSACTED);
         if (!clientId.isEmpty()) context.setClientID(clientId);
