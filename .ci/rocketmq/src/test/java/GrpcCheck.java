@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
@@ -184,8 +185,10 @@ public final class GrpcCheck extends Scenarios {
         prepare(topic, "checked-rollback");
         prepare(topic, "checked-commit");
         SimpleConsumer consumer = simple(topic, FilterExpression.SUB_ALL);
-        expect("commit", text(next(consumer, LONG)));
-        expect("checked-commit", text(next(consumer, LONG)));
+        // Partitions have no common order.
+        expect(
+                List.of("checked-commit", "commit"),
+                Stream.of(text(next(consumer, LONG)), text(next(consumer, LONG))).sorted().toList());
         expect(List.of(), consumer.receive(1, LONG));
     }
 
