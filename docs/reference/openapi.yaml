@@ -1231,6 +1231,17 @@ paths:
                   minimum: 0
                   maximum: 9
                   default: 4
+                correlationId:
+                  description: The JMSCorrelationID.
+                  type: string
+                  maxLength: 8192
+                replyTo:
+                  description: 'The JMSReplyTo: the name of a queue, or topic://NAME.'
+                  type: string
+                  maxLength: 8192
+                delay:
+                  description: The delivery delay, such as 30s or 10min.
+                  type: string
                 shard:
                   description: Only on this shard.
                   type: string
@@ -1362,6 +1373,59 @@ paths:
           description: A JMSMessageID; or a key or correlation id, for all messages that have it.
           type: string
           maxLength: 8192
+      - name: destination
+        in: query
+        required: false
+        schema:
+          description: Only in this queue or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: after
+        in: query
+        required: false
+        schema:
+          description: 'Page cursor: the ''next'' value of the previous page.'
+          type: string
+          maxLength: 8192
+      - name: limit
+        in: query
+        required: false
+        schema:
+          description: Maximum items per page.
+          type: integer
+          minimum: 1
+          maximum: 500
+          default: 100
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
+  /api/v1/message/scan:
+    get:
+      operationId: message.scan
+      summary: Scan the keys, properties and bodies (up to 1 MiB) of the messages you may browse for a text.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ScanStep'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs a login.
+      x-effect: reveals
+      parameters:
+      - name: text
+        in: query
+        required: true
+        schema:
+          description: The text to look for. Case is ignored, and there are no wildcards.
+          type: string
+          maxLength: 256
       - name: destination
         in: query
         required: false
@@ -5388,6 +5452,76 @@ components:
         shard:
           type: string
         shards:
+          type: array
+          items:
+            type: string
+    ScanMatch:
+      type: object
+      additionalProperties: false
+      required:
+      - destination
+      - state
+      - subscription
+      - client
+      - field
+      - excerpt
+      - message
+      properties:
+        destination:
+          type: string
+        state:
+          type: string
+          enum:
+          - delayed
+          - pending
+          - retained
+        subscription:
+          type: string
+        client:
+          type: string
+        field:
+          type: string
+        excerpt:
+          type: string
+        message:
+          $ref: '#/components/schemas/Message'
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+    ScanStep:
+      type: object
+      additionalProperties: false
+      required:
+      - items
+      - next
+      - scanned
+      - skippedBodies
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/ScanMatch'
+        next:
+          type: string
+        scanned:
+          type: integer
+          format: int64
+        skippedBodies:
+          type: integer
+          format: int64
+        stored:
+          type: integer
+          format: int64
+        shard:
+          type: string
+        shards:
+          type: array
+          items:
+            type: string
+        missingShards:
           type: array
           items:
             type: string

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -132,6 +133,25 @@ public final class Listings {
                 retention.bytes(),
                 Instant.ofEpochMilli(retention.sinceMillis()),
                 retention.isTruncated());
+    }
+
+    /** Returns the message lists of permanent destinations from a key on. The total counts the messages of all those lists. */
+    public CompletableFuture<Page<MessageList>> messageLists(Filter filter, long fromKey, int limit) {
+        Ranking<MessageList> ranking = new Ranking<>("", limit);
+        long[] messages = {0};
+        return slices.each(state.inventory().iterator(), each -> {
+                    if (each.kind().isTemporary() || each.isTraceTopic()) return;
+                    if (!filter.accepts(each.isTopic(), each.name())) return;
+                    for (MessageList list : MessageList.of(each)) {
+                        if (list.key() < fromKey) continue;
+                        ranking.offer(-list.key(), "", 0, list);
+                        messages[0] += list.messages();
+                    }
+                })
+                .thenApply(done -> {
+                    Page<MessageList> page = ranking.page();
+                    return new Page<>(page.items(), page.next(), Optional.of(messages[0]));
+                });
     }
 
     public boolean isTemporary(boolean isTopic, String name) {

@@ -161,6 +161,7 @@ final class OperationCommand implements Callable<Integer> {
             case "check" -> exchange.check(arguments);
             case "console" -> exchange.openConsole();
             case "message find", "message trace" -> SearchResults.show(exchange, operation.name(), arguments);
+            case "message scan" -> SearchResults.scan(exchange, arguments);
             case "message body" -> exchange.download(arguments, System.out);
             default -> exchange.show(operation.name(), arguments);
         };

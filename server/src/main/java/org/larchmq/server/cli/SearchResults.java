@@ -1,6 +1,7 @@
 package org.larchmq.server.cli;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.message.TextValues;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.Words;
 
-/** Runs {@code message find} and {@code message trace} to their end or their limit, and prints the result. */
+/** Runs {@code message find}, {@code trace} and {@code scan} to their end or their limit, and prints the result. */
 @NullMarked
 final class SearchResults {
     private static final int DEFAULT_LIMIT = 100;
@@ -47,6 +49,49 @@ final class SearchResults {
                 : answer.getOrDefault("note", "").toString();
         if (isForPeople && !note.isEmpty()) exchange.command().getErr().println(Tables.printable(note));
         return exitCode;
+    }
+
+    /** Reports its progress on standard error, because it may read for minutes. */
+    static int scan(Exchange exchange, Map<String, Object> arguments) throws IOException {
+        long limit = TextValues.wholeNumber(
+                arguments.getOrDefault("limit", DEFAULT_LIMIT).toString());
+        boolean isForPeople = exchange.output().isForPeople();
+        PrintWriter err = exchange.command().getErr();
+        Map<String, Object> answer = new LinkedHashMap<>();
+        Map<String, Object> continued = new HashMap<>(arguments);
+        List<Map<String, Object>> items = new ArrayList<>();
+        long scanned = 0;
+        long skipped = 0;
+        while (true) {
+            answer.putAll(exchange.client().call("message scan", continued));
+            items.addAll(Json.objects(answer.get("items")));
+            scanned += (Long) answer.getOrDefault("scanned", 0L);
+            skipped += (Long) answer.getOrDefault("skippedBodies", 0L);
+            String next = String.valueOf(answer.get("next"));
+            if (isForPeople) {
+                err.println("Scanned " + Words.count(scanned, "message")
+                        + (!next.isEmpty() && answer.get("stored") instanceof Long all ? " of about %,d".formatted(all) : ""));
+            }
+            if (next.isEmpty() || items.size() >= limit) break;
+            continued.put("after", next);
+            continued.put("limit", limit - items.size());
+        }
+        answer.put("items", isForPeople ? items.stream().map(SearchResults::row).toList() : items);
+        answer.put("scanned", scanned);
+        answer.put("skippedBodies", skipped);
+        if (isForPeople && skipped > 0) {
+            err.println("Skipped the body of " + Words.count(skipped, "message")
+                    + ": over 1 MiB, or malformed. 'larchmq sql' reads bodies of any size.");
+        }
+        return exchange.print(answer);
+    }
+
+    private static Map<String, Object> row(Map<String, Object> match) {
+        Map<String, Object> message = Json.object(match.get("message"));
+        Map<String, Object> row = new LinkedHashMap<>();
+        for (String name : List.of("id", "destination", "state", "subscription", "client", "place", "field", "excerpt"))
+            row.put(name, match.getOrDefault(name, message.getOrDefault(name, "")));
+        return row;
     }
 
     /** One row per subscription. */

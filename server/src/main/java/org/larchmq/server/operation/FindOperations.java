@@ -25,7 +25,7 @@ public final class FindOperations {
             Parameter.text("key", "A JMSMessageID, a key in JMS_LARCH_KEYS, or a JMSCorrelationID.");
     private static final Parameter<String> ID =
             Parameter.text("id", "A JMSMessageID; or a key or correlation id, for all messages that have it.");
-    private static final Parameter<Optional<Address>> ONLY_IN = Parameter.address(
+    static final Parameter<Optional<Address>> ONLY_IN = Parameter.address(
                     "destination", "Only in this queue or topic://NAME.")
             .optional();
     private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59Z");
@@ -123,7 +123,8 @@ public final class FindOperations {
         return note;
     }
 
-    private static BiPredicate<DestinationKind, String> scope(Call call) {
+    /** The destinations in which the caller may search. @throws AdminException FORBIDDEN if there are none */
+    static BiPredicate<DestinationKind, String> scope(Call call) {
         Optional<Address> only = call.get(ONLY_IN);
         boolean isOperator = call.hasRole(ConsoleRole.OPERATOR);
         boolean mayBrowse = only.map(address -> call.may(Permission.BROWSE, address))

@@ -157,6 +157,8 @@ public final class Gateway {
         if (result instanceof Outcome outcome) call.audit(AuditEvent.Result.OK, outcome.count(), outcome.summary());
         else if (result instanceof ImportedMessage.Result batch)
             call.audit(AuditEvent.Result.OK, batch.imported(), call.isDryRun() ? "dry run" : batch.rejection());
+        else if (result instanceof TextScan.ScanStep step)
+            call.audit(AuditEvent.Result.OK, step.items().size(), "");
         else if (result instanceof ShardOperations.ShardChange change)
             call.audit(AuditEvent.Result.OK, 0, change.summary());
         else if (result instanceof ClusterOperations.ClusterChange change)

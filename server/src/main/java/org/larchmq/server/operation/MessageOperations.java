@@ -8,6 +8,8 @@ import static org.larchmq.server.operation.ReplayOperations.SOURCE;
 import static org.larchmq.server.operation.ReplayOperations.SUBSCRIPTION;
 import static org.larchmq.server.operation.ReplayOperations.source;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -25,9 +27,11 @@ import org.larchmq.broker.session.TimeRange;
 import org.larchmq.broker.session.Views.DestinationView;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
+import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
+import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.operation.MessageView.MessageDetails;
@@ -81,6 +85,14 @@ public final class MessageOperations {
             Parameter.values("properties", "Properties of the message.");
     private static final Parameter<Long> PRIORITY =
             Parameter.number("priority", "The JMS priority.", 0, 9).or(4L);
+    private static final Parameter<Optional<String>> CORRELATION_ID =
+            Parameter.text("correlationId", "The JMSCorrelationID.").optional();
+    private static final Parameter<Optional<Address>> REPLY_TO = Parameter.address(
+                    "replyTo", "The JMSReplyTo: the name of a queue, or topic://NAME.")
+            .optional();
+    private static final Parameter<Duration> DELAY = Parameter.duration(
+                    "delay", "The delivery delay, such as 30s or 10min.")
+            .or(Duration.ZERO);
 
     /** A part of a body as it is stored. The parts add up to {@code bodyBytes}, and all have the same {@code id}. */
     public record BodyPart(String id, int bodyBytes, byte[] base64) {}
@@ -135,7 +147,7 @@ public final class MessageOperations {
                 changing("message send", "Send a persistent text message.")
                         .scope(Scope.SEND)
                         .on(DESTINATION, Permission.SEND)
-                        .with(TEXT, PROPERTIES, PRIORITY)
+                        .with(TEXT, PROPERTIES, PRIORITY, CORRELATION_ID, REPLY_TO, DELAY)
                         .does(MessageOperations::send),
                 revealing("message dead", "Count the dead letters of all queues by origin, reason and cause.")
                         .scope(Scope.SUMMARY)
@@ -222,15 +234,24 @@ public final class MessageOperations {
     }
 
     static MessageRef message(Call call) {
-        return TextMessages.encode(
-                call.get(TEXT), call.get(PROPERTIES), call.get(PRIORITY).intValue());
+        Instant now = Instant.now();
+        MessageBuilder headers = new MessageBuilder()
+                .timestamp(now.toEpochMilli())
+                .priority(call.get(PRIORITY).intValue());
+        call.get(CORRELATION_ID).ifPresent(headers::correlationId);
+        call.get(REPLY_TO)
+                .ifPresent(to -> headers.replyTo(new org.larchmq.protocol.message.Address(to.kind(), to.name())));
+        if (!call.get(DELAY).isZero()) headers.deliveryTime(ExtensionRules.millis(now.plus(call.get(DELAY))));
+        return TextMessages.encode(call.get(TEXT), call.get(PROPERTIES), headers);
     }
 
     private static Outcome send(Call call) {
         Address to = call.get(DESTINATION);
         MessageRef message = message(call);
         call.change(changes -> changes.send(to.isTopic(), to.name(), message));
-        return Outcome.of("Sent " + MessageLayout.messageId(message.producerId(), message.sequence()) + " to " + to, 1);
+        String id = MessageLayout.messageId(message.producerId(), message.sequence());
+        String due = call.get(DELAY).isZero() ? "" : ", due at " + Instant.ofEpochMilli(message.deliveryTimeMillis());
+        return Outcome.of("Sent " + id + " to " + to + due, 1);
     }
 
     private static DeadLetters dead(Call call) {

@@ -11,6 +11,7 @@ public final class Operations {
                     ReplayOperations.all(),
                     MessageOperations.all(),
                     FindOperations.all(),
+                    List.of(TextScan.operation()),
                     JobOperations.all(),
                     SubscriptionCreation.all(),
                     ClientOperations.all(),

@@ -1,5 +1,6 @@
 package org.larchmq.server.operation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.function.Function;
 import org.larchmq.message.Instants;
 import org.larchmq.message.Names;
 import org.larchmq.message.TextValues;
+import org.larchmq.message.Units;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -143,6 +145,22 @@ public record Parameter<T>(
                     }
                 },
                 "a time such as 2030-01-31T08:00:00Z, a local date or time such as '2030-01-31 08:00', or a duration such as 10min");
+    }
+
+    static Parameter<Duration> duration(String name, String description) {
+        return new Parameter<>(
+                name,
+                description,
+                Json.of("type", "string"),
+                null,
+                value -> {
+                    try {
+                        return Duration.ofMillis(Units.durationMillis(value.toString()));
+                    } catch (IllegalArgumentException e) {
+                        return null;
+                    }
+                },
+                "a duration with its unit, such as 500ms, 30s, 10min, 2h or 1d");
     }
 
     static Parameter<List<String>> texts(String name, String description) {

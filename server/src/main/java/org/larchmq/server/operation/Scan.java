@@ -47,8 +47,12 @@ final class Scan {
             slice.items().forEach(visitor);
             left -= slice.items().size();
             next = slice.next();
-        } while (!next.isEmpty() && left > 0 && System.nanoTime() - began < mostNanos);
+        } while (!next.isEmpty() && left > 0 && !isOver());
         return next;
+    }
+
+    boolean isOver() {
+        return System.nanoTime() - began >= mostNanos;
     }
 
     static <T> Page<T> page(Source<T> source, String from, int limit) {

@@ -34,7 +34,9 @@ public enum Scope {
     /** Like {@link #ROWS}, with one row of totals for the partitions of a destination or subscription. */
     TOTALS,
     /** The holders' statistics, added up. */
-    SUMMARY;
+    SUMMARY,
+    /** One step of a scan on each holder, with the counts added up. */
+    SCAN;
 
     /** Whether the caller may restrict the operation to one shard. */
     public boolean takesShard() {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Views.DestinationView;
@@ -38,12 +39,14 @@ public final class ShardFields {
                 .filter(each -> each.result() == type && each.scope().takesShard())
                 .toList();
         List<Class<?>> added = new ArrayList<>();
-        if (!users.isEmpty() || type == FindOperations.EventView.class) added.add(Origin.class);
+        if (!users.isEmpty() || type == FindOperations.EventView.class || type == TextScan.ScanMatch.class)
+            added.add(Origin.class);
         if (Operations.all().stream()
                         .anyMatch(each -> each.result() == type && each.scope().changesMetadata())
                 || users.stream()
                         .anyMatch(each ->
-                                !each.isList() && (each.scope() == Scope.ROWS || each.scope() == Scope.SUMMARY)))
+                                !each.isList()
+                                        && Set.of(Scope.ROWS, Scope.SUMMARY, Scope.SCAN).contains(each.scope())))
             added.add(Missing.class);
         if (type == Outcome.class) added.add(StartedJobs.class);
         if (type == DestinationOperations.DestinationDetails.class) added.add(Partitions.class);

@@ -83,6 +83,15 @@ final class ShardPager {
         return page == null ? List.of() : advance(shard, page);
     }
 
+    /** Reads on in the unfinished shards, which share the limit. Each row is read once, and none is put back. */
+    List<Map<String, Object>> nextOfEach(int limit) {
+        Map<String, Integer> limits = new LinkedHashMap<>();
+        cursors.keySet().stream().limit(limit).forEach(shard -> limits.put(shard, Math.max(1, limit / cursors.size())));
+        List<Map<String, Object>> rows = new ArrayList<>();
+        fetch(limits).results().forEach((shard, page) -> rows.addAll(advance(shard, page)));
+        return rows;
+    }
+
     /** Reads the next rows of all shards. Equal rows come in the order of their shards. */
     List<Map<String, Object>> next(int limit, Comparator<Map<String, Object>> order) {
         roundsLeft--;

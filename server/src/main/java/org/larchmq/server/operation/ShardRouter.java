@@ -21,7 +21,7 @@ final class ShardRouter {
         ShardCall shards = ShardCall.of(call);
         Optional<String> named = namedShard(shards);
         if (!shards.routes().isSharded()) return Optional.empty();
-        if (named.isPresent()) return Optional.of(shards.ask(named.get(), Map.of()));
+        if (named.isPresent()) return Optional.of(ShardedChanges.onShard(shards, named.get()));
         return Optional.of(
                 switch (call.operation().scope()) {
                     case OWN_SHARD, ONE_SHARD -> shards.ask(shards.self(), Map.of());
@@ -38,6 +38,7 @@ final class ShardRouter {
                     case SEND -> ShardedSends.send(shards);
                     case IMPORT -> ShardedSends.importBatch(shards);
                     case MESSAGES -> ShardedLists.messages(shards);
+                    case SCAN -> ShardedLists.scan(shards);
                     case ROWS -> ShardedLists.rows(shards);
                     case TOTALS -> ShardedLists.totals(shards);
                     case SUMMARY -> ShardedSummaries.of(shards);

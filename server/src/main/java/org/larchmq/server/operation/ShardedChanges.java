@@ -50,6 +50,25 @@ final class ShardedChanges {
         }
     }
 
+    /** Runs a call on one shard, where the partition of a target queue may not exist yet. */
+    static Map<String, Object> onShard(ShardCall shards, String shard) {
+        if (shards.call().arguments().get("target") instanceof String name) {
+            Address target = Address.parse(name);
+            if (!shards.routes().readers(target.kind(), target.name()).contains(shard)) {
+                throw AdminError.CONFLICT.because(
+                        target + " is not on shard " + shard + ", and stored messages stay on their shard",
+                        "choose a target on the same shard, or use 'larchmq export' and 'larchmq import'");
+            }
+            try {
+                return shards.ask(shard, Map.of());
+            } catch (AdminException e) {
+                if (e.error() != AdminError.NOT_FOUND) throw e;
+                ShardedSends.createPartitions(shards, target, Set.of(shard));
+            }
+        }
+        return shards.ask(shard, Map.of());
+    }
+
     /** A shard that lacks the target says "not found", which must not be taken for an empty partition of the source. */
     private static void prepareTarget(ShardCall shards, Address target) {
         List<String> readers = shards.routes().readers(target.kind(), target.name());

@@ -46,6 +46,16 @@ final class ShardedLists {
         return pager.page(items);
     }
 
+    static Map<String, Object> scan(ShardCall shards) {
+        Call call = shards.call();
+        ShardPager pager = new ShardPager(shards);
+        Map<String, Object> page = pager.page(pager.nextOfEach(call.limit()));
+        for (String count : List.of("scanned", "skippedBodies")) page.put(count, Totals.sum(pager.lastPages(), count));
+        boolean hasAskedAll = call.limit() >= shards.holders().size();
+        if (call.after().isEmpty() && hasAskedAll) page.put("stored", Totals.sum(pager.lastPages(), "stored"));
+        return page;
+    }
+
     private static List<Map<String, Object>> concatenate(ShardAnswers answers) {
         answers.requireNoRefusal().any();
         return answers.results().values().stream()

@@ -25,11 +25,8 @@ final class TextMessages {
     private TextMessages() {}
 
     /** @throws AdminException BAD_REQUEST for a property that a JMS client could not set */
-    static MessageRef encode(String text, Map<String, Object> properties, int priority) {
-        MessageBuilder message = new MessageBuilder()
-                .bodyType(MessageLayout.BODY_TEXT)
-                .priority(priority)
-                .timestamp(System.currentTimeMillis());
+    static MessageRef encode(String text, Map<String, Object> properties, MessageBuilder message) {
+        message.bodyType(MessageLayout.BODY_TEXT);
         try {
             properties.forEach((name, value) -> message.property(name, checked(name, value)));
             return message.encode(PRODUCER_IDS.nextLong(), 1, ByteBuffer.wrap(text.getBytes(UTF_8)));

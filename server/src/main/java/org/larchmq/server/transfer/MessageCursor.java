@@ -17,6 +17,7 @@ import org.larchmq.message.Compression;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.CompressedBody;
 import org.larchmq.server.jsonl.LineFormatter;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
@@ -132,18 +133,6 @@ public final class MessageCursor {
             throw new IOException("cannot load the " + algorithm.text()
                     + " library. Remedy: restore client/compression/ of the distribution");
         }
-        int size = ByteBuffer.wrap(stored).getInt();
-        int from = MessageLayout.COMPRESSED_PREFIX_BYTES;
-        try {
-            if (size > 0
-                    && size <= Protocol.MAX_MESSAGE_BYTES
-                    && codec.canBe(stored, from, stored.length - from, size)) {
-                byte[] body = new byte[size];
-                if (codec.decompress(stored, from, stored.length - from, body) == size) return body;
-            }
-        } catch (RuntimeException e) {
-            throw ProtocolException.malformed("its body cannot be decompressed: " + e.getMessage());
-        }
-        throw ProtocolException.malformed("its body does not decompress to the stated " + size + " bytes");
+        return CompressedBody.decompress(codec, stored, Protocol.MAX_MESSAGE_BYTES);
     }
 }

@@ -203,6 +203,7 @@ class ContractTest {
         ok("destination/set", "destination", "archive", "setting", "trace", "value", "on");
         ok("message/send", "destination", "archive", "text", "x", "properties", Map.of("JMS_LARCH_KEYS", "k1"));
         assertThat(first("message/find", "key", "k1")).containsEntry("state", "pending");
+        assertThat(first("message/scan", "text", "K1")).containsEntry("field", "keys");
         assertThat(first("message/trace", "id", "k1")).containsEntry("event", "stored");
         ok("destination/delete", "destination", "archive");
     }

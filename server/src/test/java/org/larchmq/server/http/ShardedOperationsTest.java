@@ -194,6 +194,12 @@ class ShardedOperationsTest {
         assertThat(exits(ExitCodes.CONFLICT, "message move keyed.jobs billing.archive --yes"))
                 .contains("main, c");
         assertThat(b.unsettled("keyed.jobs")).isEqualTo(MESSAGES - 1);
+        Object onC = items("message/browse", "queue", "keyed.jobs", "shard", "c").get(0).get("place");
+        assertThat(exits(ExitCodes.CONFLICT, "message copy keyed.jobs billing.archive --yes --place", onC))
+                .contains("not on shard c");
+        run("destination create keyed.copies --shard b");
+        run("message copy keyed.jobs keyed.copies --yes --place", onC);
+        assertThat(b.unsettled("keyed.copies")).isEqualTo(1);
         run("destination create keyed.archive --shard b");
         assertThat(run("message move keyed.jobs keyed.archive --yes --rate 20"))
                 .contains("on shard main", "on shard c");
@@ -235,6 +241,15 @@ class ShardedOperationsTest {
                 .extracting("id")
                 .hasSize(MESSAGES)
                 .doesNotHaveDuplicates();
+        for (int limit : List.of(1, 10)) {
+            assertThat(allPages("message/scan", limit, "text", "ED.KEP"))
+                    .extracting(match -> Json.object(match.get("message")).get("place"))
+                    .hasSize(MESSAGES)
+                    .doesNotHaveDuplicates();
+        }
+        assertThat(call("message/scan", "text", "absent", "destination", "keyed.kept"))
+                .containsEntry("scanned", (long) MESSAGES)
+                .containsEntry("stored", (long) MESSAGES);
         assertThat(items("message/trace", "id", "keyed.kept"))
                 .extracting("shard")
                 .containsAll(ALL);

@@ -14,11 +14,12 @@ import org.larchmq.message.ByteWriter;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Values;
+import org.larchmq.protocol.message.MessageBuilder;
 
 class MessageReaderTest {
     private static MessageReader reader(
             int type, String body, Map<String, Object> properties, Consumer<ByteBuffer> damage) {
-        MessageRef message = TextMessages.encode(body, properties, 4);
+        MessageRef message = TextMessages.encode(body, properties, new MessageBuilder());
         int bodyAt = MessageLayout.bodyAt(message.buffer(), 0);
         ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(
                 message.buffer().array(), Math.min(message.size(), bodyAt + MessageReader.PREVIEW_BYTES)));

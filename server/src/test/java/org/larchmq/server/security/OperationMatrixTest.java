@@ -45,7 +45,7 @@ class OperationMatrixTest {
             operator | delete       | destination delete
             operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
-            operator | browse       | message read, schedule show, schedule part
+            operator | browse       | message scan, message read, schedule show, schedule part
             operator |              | message import, subscription create
             operator | consume      | message delete
             operator | consume,send | message move
@@ -127,7 +127,7 @@ class OperationMatrixTest {
                 if (parameter.isRequired()) arguments.put(parameter.name(), VALUES.getOrDefault(parameter.name(), "x"));
             }
             // without a destination, a search is allowed and shows only what the caller may browse
-            if (operation.name().matches("message (find|trace)")) arguments.put("destination", "x");
+            if (operation.name().matches("message (find|trace|scan)")) arguments.put("destination", "x");
             Set<Boolean> sampled = new HashSet<>();
             for (Matrix.Column column : Matrix.COLUMNS) {
                 boolean expected =
@@ -156,7 +156,7 @@ class OperationMatrixTest {
         String line = operation.name() + " " + String.join(" ", arguments.values()) + " --context " + user;
         if (operation.effect() == Operation.Effect.DESTROYS) line += " --yes";
         if (operation.name().equals("seek")) line = line.replace(" beginning", " --to beginning");
-        if (operation.name().matches("message (find|trace)"))
+        if (operation.name().matches("message (find|trace|scan)"))
             line = line.replace(" x --context", " --destination x --context");
         if (operation.name().equals("placement set")) line = line.replace(" x --context", " --shards x --context");
         if (operation.name().equals("user set")) line += " --limit connections=1";
