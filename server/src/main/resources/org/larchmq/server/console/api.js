@@ -9,7 +9,7 @@ const TOKEN = `larchmq token ${location.pathname}`;
 const VERSION = document.querySelector('meta[name=larchmq-console]').content;
 const UNREACHABLE = {message: 'the broker is not responding', remedy: 'check that it is running and reachable'};
 
-export const shared = {token: sessionStorage.getItem(TOKEN), me: null, loginProblem: null, outdated: false, notice: '', changes: 0};
+export const shared = {token: sessionStorage.getItem(TOKEN), me: null, loginProblem: null, outdated: false, notice: '', noticeTone: 'ok', changes: 0};
 let redraw = () => {};
 
 export function share(changed) {
@@ -86,7 +86,7 @@ export const logOut = () => post('logout').then(() => endLogin(null), endLogin);
 
 function endLogin(loginProblem) {
   sessionStorage.removeItem(TOKEN);
-  share({token: null, notice: '', loginProblem});
+  share({token: null, notice: '', scan: null, loginProblem});
 }
 
 /**

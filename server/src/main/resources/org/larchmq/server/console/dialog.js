@@ -8,7 +8,7 @@ import {buttons, code, column, failure, foreign, link, note, submitted, table} f
 /**
  * A button for an operation, unless the user may not call it. Options: values (fixed parameters), fields (inputs), convert (from
  * the inputs to parameters), previews (a dry run comes first), destroys (also warns), title, help,
- * then (the address to go to afterwards).
+ * then (the address to go to afterwards), run (replaces the one call of the operation).
  * The dialog keeps the values of the click, so that a list which refreshes behind it cannot change what is confirmed.
  */
 export function action(label, operation, options) {
@@ -30,11 +30,12 @@ function jobNotice(job) {
   ];
 }
 
-export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, previews = destroys, then}) {
+export function Dialog({label, operation, title, help, values, fields = [], convert = given, destroys, previews = destroys, then, run = post}) {
   const element = useRef();
   const edits = useRef(0);
   const [{busy, problem, preview}, setState] = useState({});
   const close = () => element.current?.close();
+  const isOpen = () => Boolean(element.current?.open);
 
   function edited() {
     edits.current++;
@@ -44,7 +45,7 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
   /** Drops a preview whose fields were edited while it loaded: confirming it would not do what the form shows. */
   async function showPreview(parameters) {
     const editsBefore = edits.current;
-    const outcome = await post(operation, {...parameters, dryRun: true});
+    const outcome = await run(operation, {...parameters, dryRun: true}, isOpen);
     setState(edits.current === editsBefore ? {preview: {parameters, ...outcome}} : {});
   }
 
@@ -53,10 +54,11 @@ export function Dialog({label, operation, title, help, values, fields = [], conv
     try {
       const parameters = preview?.parameters ?? {...values, ...convert(inputs)};
       if (previews && !preview) return await showPreview(parameters);
-      const outcome = await post(operation, parameters);
+      const outcome = await run(operation, parameters, isOpen);
       close();
+      outcome.afterClose?.();
       if (then) history.pushState(null, '', then);
-      share({dialog: null, notice: noticeOf(outcome), changes: shared.changes + 1});
+      share({dialog: null, notice: noticeOf(outcome), noticeTone: outcome.isPartial ? 'warning' : 'ok', changes: shared.changes + 1});
     } catch (problem) {
       setState({problem});
     }

@@ -104,7 +104,7 @@ function Frame() {
     h('main', {tabindex: -1},
       upgradeBanner(),
       content(page),
-      h('div', {class: 'notice', role: 'status'}, shared.notice && h('div', {class: 'banner ok'},
+      h('div', {class: 'notice', role: 'status'}, shared.notice && h('div', {class: `banner ${shared.noticeTone}`},
         h('div', null, shared.notice), h('button', {onClick: () => share({notice: ''})}, 'Dismiss'))),
       shared.dialog && h(Dialog, shared.dialog)));
 }

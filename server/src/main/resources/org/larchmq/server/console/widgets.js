@@ -1,5 +1,6 @@
 // The parts that pages are made of. Everything from the broker becomes a text node, never markup.
 import {h} from 'preact';
+import {useLayoutEffect, useRef, useState} from 'preact/hooks';
 import {refresh, useAnswer} from './api.js';
 import {isTopic, nameOf, number, sentence, zone} from './format.js';
 import {here, href, route} from './route.js';
@@ -61,18 +62,18 @@ export const figure = (title, cell, sort) =>
 
 export const actions = cell => ({title: 'Actions', cell: row => buttons(cell(row)), kind: 'actions'});
 
-function header({title, sort, kind}) {
+function header({title, sort, kind, control}) {
   const isSorted = sort && sort === (route().values.sort ?? 'name');
   return h('th', {scope: 'col', class: kind, 'aria-sort': isSorted ? (sort === 'name' ? 'ascending' : 'descending') : null},
-    sort ? h('a', {href: here({sort})}, title) : h('span', null, title));
+    sort ? h('a', {href: here({sort})}, title) : control ?? h('span', null, title));
 }
 
-export function table(allColumns, rows, empty) {
+export function table(allColumns, rows, empty, keyOf) {
   if (rows.length === 0) return h('p', {class: 'empty'}, empty);
   const columns = allColumns.filter(Boolean);
   return h('table', null,
     h('thead', null, h('tr', null, columns.map(header))),
-    h('tbody', null, rows.map(row => h('tr', null, columns.map(({title, cell, kind}) =>
+    h('tbody', null, rows.map(row => h('tr', {key: keyOf?.(row)}, columns.map(({title, cell, kind}) =>
       h('td', {class: kind, 'data-label': title}, cell(row) || null))))));
 }
 
@@ -90,16 +91,68 @@ const shardColumn = rows => rows.some(row => row.shards)
   ? column('Shards', row => row.shards?.join(', '))
   : rows.some(row => row.shard) && column('Shard', row => row.shard);
 
-function List({operation, values, columns: [first, ...others], empty, live, paged = true}) {
-  const cursor = `${operation.split(' ')[0]}-after`;
-  return loaded(useAnswer(operation, paged ? {limit: 50, ...values, after: route().values[cursor]} : values, live), page => [
-    table([first, shardColumn(page.items), ...others], page.items, page.next ? 'No match yet. The next page continues the search.' : empty),
-    pager(cursor, page),
-  ]);
+/**
+ * The column of checkboxes and the toolbar of a selection {keyOf, labelOf, toolbar}. A ticked row stays selected when a
+ * refresh removes it, so that the action can say what became of it.
+ */
+function useTicks(selection, shown) {
+  const [ticked, setTicked] = useState([]);
+  const status = useRef();
+  const movesFocus = useRef(false);
+  // The button that had the focus leaves with the last tick.
+  useLayoutEffect(() => {
+    if (movesFocus.current && ticked.length === 0) status.current.focus({preventScroll: true});
+    movesFocus.current = false;
+  }, [ticked]);
+  if (!selection) return {};
+  const {keyOf, labelOf, toolbar} = selection;
+  const isIn = rows => row => rows.some(other => keyOf(other) === keyOf(row));
+  const without = (rows, removed) => rows.filter(row => !isIn(removed)(row));
+  const absent = without(ticked, shown);
+  const rows = [...absent, ...shown.filter(isIn(ticked))];
+  const untick = removed => {
+    movesFocus.current = true;
+    setTicked(before => without(before, removed));
+  };
+  const box = (toggled, attributes) => {
+    const checked = toggled.every(isIn(ticked));
+    const onChange = () => setTicked(before => [...without(before, toggled), ...checked ? [] : toggled]);
+    return h('input', {type: 'checkbox', checked, indeterminate: !checked && toggled.some(isIn(ticked)), onChange, ...attributes});
+  };
+  return {
+    tickColumn: {
+      ...column('Selected', row => box([row], {'aria-label': `Select ${labelOf(row)}`})),
+      control: h('label', {class: 'checkbox'}, box(shown), h('span', null, 'Select all on this page')),
+      kind: 'tick',
+    },
+    toolbar: h('div', {class: 'buttons toolbar'},
+      h('p', {ref: status, role: 'status', tabindex: -1},
+        rows.length > 0 && `${number(rows.length)} selected${absent.length > 0 ? `, ${number(absent.length)} of them no longer shown` : ''}:`),
+      h('div', {class: 'buttons', key: rows.length > 0}, toolbar({rows, untick}),
+        rows.length > 0 && h('button', {type: 'button', onClick: () => untick(rows)}, 'Clear selection')),
+      selection.refreshes && refreshButton()),
+  };
 }
 
-/** A table that the broker sorts, filters and pages. */
-export const list = (operation, options) => h(List, {operation, ...options});
+const cursorOf = operation => `${operation.split(' ')[0]}-after`;
+
+function List({operation, values, columns: [first, ...others], empty, live, paged = true, selection}) {
+  const cursor = cursorOf(operation);
+  const result = useAnswer(operation, paged ? {limit: 50, ...values, after: route().values[cursor]} : values, live);
+  const {tickColumn, toolbar} = useTicks(selection && {...selection, refreshes: live === false}, result.answer?.items ?? []);
+  return [toolbar, loaded(result, page => [
+    table([tickColumn, first, shardColumn(page.items), ...others], page.items,
+      page.next ? 'No match yet. The next page continues the search.' : empty, selection?.keyOf),
+    pager(cursor, page),
+  ])];
+}
+
+/** A table that the broker sorts, filters and pages. With a selection, users can tick rows; another filter or page starts without ticks. */
+export const list = (operation, options) => h(List, {
+  key: options.selection && JSON.stringify([operation, options.values, route().values[cursorOf(operation)]]),
+  operation,
+  ...options,
+});
 
 /** A labelled input; with options, each [value, label] or a text, a choice. */
 export function field(name, label, {options, value = '', rows, ...attributes} = {}) {

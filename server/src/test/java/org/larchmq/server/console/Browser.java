@@ -170,6 +170,13 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
+    /** Toggles a message's checkbox with the keyboard. */
+    Browser select(String id) {
+        eventually(() -> driver.findElement(By.xpath("//input[@aria-label = 'Select " + id + "']"))
+                .sendKeys(Keys.SPACE));
+        return this;
+    }
+
     /** Checks the layout in both widths, takes a screenshot and runs axe. The soak tier does so in each width and theme. */
     void inspect(String name) throws IOException {
         Files.createDirectories(SCREENSHOTS);

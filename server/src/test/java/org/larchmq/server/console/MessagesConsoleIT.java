@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,62 @@ class MessagesConsoleIT extends ConsoleFixture {
                 .click("Browse")
                 .click("Search for order-4712")
                 .sees("dead letter");
+    }
+
+    @Test
+    void aRequestIsSentWithADelayFoundByAScanAndCancelled() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        shop.send("orders", 70);
+        browser.go("destination?name=orders")
+                .click("Send")
+                .type("text", "<img src=x> order (4711)")
+                .type("correlationId", "request-7")
+                .type("replyTo", "answers")
+                .type("delay", "2h")
+                .confirm("Send", "due at");
+
+        browser.search("larch board").type("scanned", "orders").click("Scan").sees("Paused: 50 results");
+        browser.click("Continue").sees("The scan is complete: 70 results");
+        browser.search("(4711")
+                .sees("No stored message has this id or key")
+                .click("Scan")
+                .sees("The scan is complete: 1 result", "<img src=x> order (4711)")
+                .inspect("scan");
+        String id = browser.all("td.whole a").get(0);
+        browser.click(id).sees("Delayed until", "request-7", "queue://answers");
+
+        browser.go("schedule").select(id).click("Cancel selected").sees("Would cancel 1 selected message");
+        browser.confirm("Cancel selected", "Cancelled 1 selected message");
+        assertThat(broker.items("schedule list")).isEmpty();
+    }
+
+    @Test
+    void actionsHitOnlyTickedMessagesAndNameThoseThatAreGoneOrInFlight() throws Exception {
+        startAs(ConsoleRole.OPERATOR);
+        shop.giveUp("orders", 5, "no stock");
+        List<String> ids = ids("DLQ");
+
+        browser.go("destination?name=DLQ").select(ids.get(3)).select(ids.get(1)).sees("2 selected:");
+        browser.click("Move selected").type("target", "nowhere").preview("does not exist");
+        browser.clickIn("//dialog", "Back").click("Redrive selected").sees("Would redrive 2 selected messages");
+        browser.confirm("Redrive selected", "Redrove 2 selected messages");
+        assertThat(ids("orders")).containsExactly(ids.get(1), ids.get(3));
+
+        browser.select(ids.get(0)).select(ids.get(2)).select(ids.get(4)).inspect("ticked");
+        browser.click("Delete selected").sees("Would delete 3 selected messages");
+        broker.call("message delete", "queue", "DLQ", "selector", "n = 0");
+        assertHolds("DLQ", 2);
+        shop.context.createConsumer(shop.context.createQueue("DLQ"), "n = 2").receive(60_000);
+        browser.clickIn("//dialog", "Delete selected")
+                .sees("Deleted 1 of 3", "expired meanwhile (" + ids.get(0), "left with it (" + ids.get(2))
+                .sees("1 selected:");
+        assertThat(ids("DLQ")).containsExactly(ids.get(2));
+    }
+
+    private List<String> ids(String queue) throws IOException {
+        return broker.items("message browse", "queue", queue).stream()
+                .map(each -> (String) each.get("id"))
+                .toList();
     }
 
     @Test

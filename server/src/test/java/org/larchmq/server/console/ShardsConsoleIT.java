@@ -111,6 +111,12 @@ class ShardsConsoleIT extends ConsoleFixture {
                 .preview("by " + onEast.size() + " messages")
                 .confirm("Replay from here", "Rewound");
         assertHolds("orders", onEast.size());
+        browser.go("destination?name=orders")
+                .select((String) onEast.get(0).get("id"))
+                .click("Delete selected")
+                .sees("Would delete 1 selected")
+                .confirm("Delete selected", "Deleted 1 selected");
+        assertHolds("orders", onEast.size() - 1);
         Map<String, Object> dead =
                 broker.items("message browse", "queue", "DLQ").get(0);
         browser.search((String) dead.get("id"))
@@ -123,6 +129,7 @@ class ShardsConsoleIT extends ConsoleFixture {
 
         sendOrders(20);
         east.close();
+        browser.search("order 1").click("Scan").sees("The other shards are scanned", "No response from shard east");
         for (String page :
                 new String[] {"destinations", "dead-letters", "connections", "search?q=order-4711", "overview"})
             browser.go(page).sees("No response from shard east");

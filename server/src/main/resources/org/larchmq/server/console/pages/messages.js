@@ -2,12 +2,11 @@
 import {h} from 'preact';
 import {given} from '../api.js';
 import {action} from '../dialog.js';
-import {size, time} from '../format.js';
+import {isTopic, size, time} from '../format.js';
 import {here, href} from '../route.js';
-import {
-  badge, buttons, code, column, destinationLink, field, figure, filters, foreign, link, list, note, partitionChoice, refreshButton,
-} from '../widgets.js';
-import {redriveAction} from './replay.js';
+import {messageSelection, selectionAction} from '../selection.js';
+import {badge, code, column, destinationLink, field, figure, filters, foreign, link, list, note, partitionChoice} from '../widgets.js';
+import {REDRIVE_HELP, redriveAction} from './replay.js';
 
 export const targetField = () => field('target', 'Target queue', {required: true});
 export const rateField = () => field('rate', 'Messages per second', {type: 'number', min: 1, value: 2000});
@@ -27,10 +26,15 @@ export const sendAction = destination => action('Send', 'message send', {
   fields: [
     field('text', 'Body', {rows: 6}),
     field('properties', 'Properties, one name=value on each line', {rows: 3}),
-    field('priority', 'Priority', {type: 'number', min: 0, max: 9, value: 4, required: true}),
+    h('div', {class: 'halves'},
+      field('correlationId', 'Correlation id'),
+      field('replyTo', 'Reply to', {placeholder: 'A queue, or topic://NAME'}),
+      field('priority', 'Priority', {type: 'number', min: 0, max: 9, value: 4, required: true}),
+      field('delay', 'Delay', {placeholder: '30s, 10min or 2h'})),
   ],
   convert: inputs => ({
-    ...inputs,
+    ...given({...inputs, replyTo: inputs.replyTo.trim(), delay: inputs.delay.trim()}),
+    text: inputs.text,
     properties: Object.fromEntries(inputs.properties.split('\n').filter(line => line.trim()).map(line => {
       const [name, ...value] = line.split('=');
       return [name.trim(), value.join('=').trim()];
@@ -55,6 +59,16 @@ const columns = (source, forDeadLetters) => [
   {...column('Body', ({preview, trail}) => [code(preview), trail?.reason && note(foreign(trail.rootCause || trail.reason))]), kind: 'wide'},
 ];
 
+function tickedActions(source, ticked, forDeadLetters) {
+  const some = (verb, options) => selectionAction(verb, `message ${verb.toLowerCase()}`, ticked, {destroys: true, values: source, ...options});
+  return [
+    forDeadLetters && some('Redrive', {help: REDRIVE_HELP}),
+    !source.retained && some('Move', {fields: [targetField()]}),
+    some('Copy', {fields: [targetField()]}),
+    some('Delete', {help: source.retained && isTopic(source.queue) && 'Deleting from a topic also deletes the copies that wildcard patterns retain.'}),
+  ];
+}
+
 export function messages(source, {selector = '', origin, cause, reason, exception, last, since, shard}, {forDeadLetters, shards, empty}) {
   const form = filters('Browse',
     ['selector', 'Selector', {placeholder: 'region = \'eu\''}],
@@ -72,22 +86,23 @@ export function messages(source, {selector = '', origin, cause, reason, exceptio
   const values = {...source, ...group, ...given({shard}), ...source.retained && given({from: instant})};
   const bulk = (label, operation, ...fields) => action(label, operation,
     {title: `${label} messages`, destroys: true, values, fields: [...fields, selectorField(selector), rateField()]});
+  const allActions = () => [
+    note(`All ${selector || hasGroup || shard || values.from ? 'matching ' : ''}messages${since && !values.from ? ', of any age' : ''}:`),
+    forDeadLetters && redriveAction(values, {fields: [selectorField(selector), rateField()]}),
+    !source.retained && bulk('Move', 'message move', targetField()),
+    bulk('Copy', 'message copy', targetField()),
+    bulk('Delete', 'message delete'),
+  ];
   return [
     form,
     hasGroup && note('Only dead letters with ', Object.entries(group).map(([name, value], index) => [index > 0 && ' and ', `${name} `, code(value)]), '. ',
       h('a', {href: here({origin: '', cause: '', reason: '', exception: ''})}, 'Show all')),
-    h('div', {class: 'heading'},
-      buttons(note(`All ${selector || hasGroup || shard || values.from ? 'matching ' : ''}messages${since && !values.from ? ', of any age' : ''}:`),
-        forDeadLetters && redriveAction(values, {fields: [selectorField(selector), rateField()]}),
-        !source.retained && bulk('Move', 'message move', targetField()),
-        bulk('Copy', 'message copy', targetField()),
-        bulk('Delete', 'message delete')),
-      refreshButton()),
     list('message browse', {
       values: {...values, selector, last, since: source.retained ? null : instant, limit: 20},
       live: false,
       empty: selector || since || shard || hasGroup ? 'No message matches.' : empty,
       columns: columns(source, forDeadLetters),
+      selection: messageSelection(ticked => ticked ? tickedActions(source, ticked, forDeadLetters) : allActions()),
     }),
   ];
 }

@@ -3,14 +3,16 @@ import {h} from 'preact';
 import {may, useAnswer} from '../api.js';
 import {action} from '../dialog.js';
 import {age, count, number, sentence, size, time} from '../format.js';
+import {messageSelection, selectionAction} from '../selection.js';
 import {actions, badge, code, column, destinationLink, field, figure, filters, foreign, heading, link, list, note} from '../widgets.js';
 
+const rescheduling = () => ({
+  fields: [field('due', 'New delivery time', {type: 'datetime-local', required: true})],
+  convert: ({due}) => ({due: new Date(due).toJSON()}),
+});
+
 export const delayedActions = (id, then) => [
-  action('Reschedule', 'schedule move', {
-    values: {id},
-    fields: [field('due', 'New delivery time', {type: 'datetime-local', required: true})],
-    convert: ({due}) => ({due: new Date(due).toJSON()}),
-  }),
+  action('Reschedule', 'schedule move', {values: {id}, ...rescheduling()}),
   action('Cancel message', 'schedule cancel', {values: {id}, destroys: true, then}),
 ];
 
@@ -18,6 +20,9 @@ export const cancelAllAction = destination => action('Cancel all', 'schedule can
 
 export const delayedMessages = destination => list('schedule list', {
   values: {destination},
+  selection: may('schedule cancel') && messageSelection(ticked => ticked
+    ? [selectionAction('Reschedule', 'schedule move', ticked, rescheduling()), selectionAction('Cancel', 'schedule cancel', ticked, {destroys: true})]
+    : note('Tick messages to reschedule or cancel several at once.')),
   empty: 'There are no delayed messages.',
   columns: [
     {...column('Message', ({id, destination: queue}) => may('schedule show') ? link('message', {queue, id}, id) : id), kind: 'whole'},

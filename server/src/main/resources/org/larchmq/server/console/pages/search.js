@@ -8,6 +8,7 @@ import {
 } from '../widgets.js';
 import {deliveryStates, failureFacts} from './message.js';
 import {redriveAction, replayAction} from './replay.js';
+import {Scan} from './scan.js';
 import {lastEvent, timeline, useTrace} from './timeline.js';
 
 const STATES = {
@@ -69,7 +70,7 @@ function cards(page, trace) {
   return [
     copies.length > 2 && note(`${count(copies.length, 'result')}${page.next && ' so far'}.`),
     copies.map(card),
-    copies.length === 0 && section(page.next ? 'No message found yet' : 'No stored message matches', note(page.next
+    copies.length === 0 && section(page.next ? 'No message found yet' : 'No stored message has this id or key', note(page.next
       ? 'The next page continues the search.'
       : 'The search needs a whole message id, key or correlation id, and is case-sensitive. '
         + 'A consumed message is found only if its destination has retention or tracing.')),
@@ -81,7 +82,9 @@ function Results({query, after}) {
   const found = useSearch('message find', {key: query, limit: 20, after});
   const trace = useTrace(query);
   if (found.problem?.status === 403) return note('Searching for messages requires the role operator or the permission browse.');
-  return [loaded(found, page => cards(page, trace.answer)), timeline(trace)];
+  const scan = (found.answer || found.problem) && h(Scan, {key: query, text: query});
+  const hasResults = found.answer?.items.length > 0;
+  return [loaded(found, page => cards(page, trace.answer)), !hasResults && scan, timeline(trace), hasResults && scan];
 }
 
 export function Search({values: {q, 'find-after': after}}) {
