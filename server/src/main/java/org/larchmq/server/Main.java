@@ -16,7 +16,8 @@ public final class Main {
     public static void main(String[] arguments) {
         // what scripts read and operators search for has the same digits everywhere
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        if (arguments.length > 0 && arguments[0].equals("sql")) forbidDeserialization();
+        int command = arguments.length > 0 && arguments[0].equals("--debug") ? 1 : 0;
+        if (arguments.length > command && arguments[command].equals("sql")) forbidDeserialization();
         int exitCode;
         try {
             var commandLine = LarchCommand.commandLine(arguments);
