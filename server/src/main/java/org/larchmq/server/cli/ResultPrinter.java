@@ -23,6 +23,7 @@ final class ResultPrinter {
     private static final int SAMPLE_ROWS = 1000;
 
     private static final int MAX_PADDING = 70;
+    private static final int MAX_PLAIN_SCALE = 1000;
     private static final Pattern FORMULA = Pattern.compile("[\\t\\r\\n]|[\\s\\p{Z}]*+[=+\\-@＝＋－＠]");
 
     private final ResultSet rows;
@@ -113,7 +114,9 @@ final class ResultPrinter {
     }
 
     private static String text(@Nullable Object value) {
-        if (value instanceof BigDecimal number) return number.toPlainString();
+        // a sender's 1e999999999 would take a gigabyte
+        if (value instanceof BigDecimal number && Math.abs((long) number.scale()) <= MAX_PLAIN_SCALE)
+            return number.toPlainString();
         return value == null ? "NULL" : value.toString();
     }
 

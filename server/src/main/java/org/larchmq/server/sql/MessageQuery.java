@@ -11,10 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Properties;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.h2.api.ErrorCode;
@@ -34,10 +31,18 @@ import org.larchmq.server.process.AdminClient;
 /** Runs a query in an empty in-memory database, as a user who has no rights beyond reading the table of messages. */
 @NullMarked
 public final class MessageQuery {
-    private static final int MAX_PLANNING_SECONDS = 10;
+    private static final String ONLY_SELECT = "only a SELECT is allowed";
+    private static final long CHECK_MILLIS = 50;
+    private static final String SETTINGS =
+            ";DATABASE_TO_LOWER=TRUE;CASE_INSENSITIVE_IDENTIFIERS=TRUE;DB_CLOSE_ON_EXIT=FALSE";
     private static final String NO_JAVA_OBJECTS =
             "the type JAVA_OBJECT (also written OBJECT or OTHER) is not allowed, because messages are never deserialized";
-    private static final String OUT_OF_MEMORY = "out of memory; narrow the query, or set JDK_JAVA_OPTIONS=-Xmx4g";
+    private static final String OUT_OF_MEMORY = "out of memory: the limit is the heap of "
+            + (Runtime.getRuntime().maxMemory() >> 20)
+            + " MiB; narrow the query, or raise the limit, as in JDK_JAVA_OPTIONS=-Xmx4g";
+
+    private static final String JSON_HINT = ". JSON_VALUE(text, path) returns any part of a document as text;"
+            + " for a number, write CAST(JSON_VALUE(body, '$.price') AS DECIMAL(20, 2))";
 
     private MessageQuery() {}
 
@@ -59,15 +64,63 @@ public final class MessageQuery {
         void handle(ResultSet rows) throws SQLException, IOException;
     }
 
-    /**
-     * @param warnings is told what the result leaves out
-     * @throws SQLException if the query is wrong; failures of the broker are thrown as they are
-     */
+    /** Like {@link #run(AdminClient, String, TimeLimit, Consumer, ResultHandler)}, with the default limit. */
     public static void run(AdminClient client, String sql, Consumer<String> warnings, ResultHandler handler)
             throws SQLException, IOException {
+        run(client, sql, new TimeLimit(null), warnings, handler);
+    }
+
+    /**
+     * Runs the query and the handler on a daemon thread, which is abandoned at the limit: H2 cannot cancel its planner or a
+     * single function call.
+     *
+     * @param warnings is told what the result leaves out
+     * @throws SQLException if the query is wrong or exceeds a limit; failures of the broker are thrown as they are
+     */
+    public static void run(
+            AdminClient client, String sql, TimeLimit limit, Consumer<String> warnings, ResultHandler handler)
+            throws SQLException, IOException {
         QueryText.checkLimits(sql);
+        AtomicReference<@Nullable SessionLocal> session = new AtomicReference<>();
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        Thread worker = new Thread(
+                () -> {
+                    try {
+                        execute(sql, warnings, handler, opened -> {
+                            session.set(opened);
+                            opened.addLocalTempTable(new MessageTable(opened, client, limit, warnings));
+                        });
+                    } catch (SQLException | IOException | RuntimeException | Error e) {
+                        failure.set(e);
+                    }
+                },
+                "larchmq-sql");
+        worker.setDaemon(true);
+        limit.start();
+        worker.start();
+        try {
+            // this loop allocates nothing, because the query may have filled the heap
+            while (worker.isAlive()) {
+                if (limit.isExceeded()) throw limit.refusal();
+                worker.join(CHECK_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while running the query");
+        } finally {
+            SessionLocal running = session.get();
+            if (running != null && worker.isAlive()) running.cancel();
+        }
+        Throwable thrown = failure.get();
+        if (thrown instanceof IOException io) throw io;
+        if (thrown != null) throw unwrap(thrown, sql);
+    }
+
+    private static void execute(
+            String sql, Consumer<String> warnings, ResultHandler handler, Consumer<SessionLocal> addTable)
+            throws SQLException, IOException {
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        try (Connection owner = connect(url + ";DATABASE_TO_LOWER=TRUE;CASE_INSENSITIVE_IDENTIFIERS=TRUE", "owner");
+        try (Connection owner = connect(url + SETTINGS, "owner");
                 Statement setup = owner.createStatement()) {
             setup.execute("SET JAVA_OBJECT_SERIALIZER '" + RefusingSerializer.class.getName() + "'");
             setup.execute("CREATE USER \"READER\" PASSWORD ''");
@@ -75,46 +128,29 @@ public final class MessageQuery {
             try (JdbcConnection reader = connect(url, "READER");
                     Statement query = reader.createStatement()) {
                 SessionLocal session = (SessionLocal) reader.getSession();
-                session.addLocalTempTable(new MessageTable(session, client, warnings));
+                addTable.accept(session);
                 session.setLazyQueryExecution(true);
                 String statement = sql.strip().replaceFirst(";$", "");
-                checkPlan(session, statement);
+                checkPlan(session, statement, warnings);
                 try (ResultSet rows = query.executeQuery(statement)) {
                     handler.handle(rows);
                 }
             }
-        } catch (SQLException | DbException | StackOverflowError | OutOfMemoryError e) {
-            throw unwrap(e);
         }
     }
 
-    /** Plans on a daemon thread, because H2's planner can be neither limited nor cancelled. */
-    private static void checkPlan(SessionLocal session, String statement) throws SQLException, IOException {
-        FutureTask<Void> check = new FutureTask<>(() -> {
-            // unlike executeQuery, prepare rejects a second statement
-            Prepared plan = session.prepare(statement);
-            if (!plan.isQuery()) throw new SQLException("only a SELECT is allowed");
-            // a plan has the canonical names of types, and quotes all other names
-            String canonical = plan.getPlanSQL(HasSQL.DEFAULT_SQL_FLAGS);
-            if (canonical != null && QueryText.tokens(canonical).contains("JAVA_OBJECT"))
-                throw new SQLException(NO_JAVA_OBJECTS);
-            return null;
-        });
-        Thread planner = new Thread(check, "larchmq-sql-planner");
-        planner.setDaemon(true);
-        planner.start();
-        try {
-            check.get(MAX_PLANNING_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw unwrap(requireNonNull(e.getCause()));
-        } catch (TimeoutException e) {
-            throw new SQLException(
-                    "planning it took more than the limit of " + MAX_PLANNING_SECONDS
-                            + " s; use fewer subqueries, WITH clauses and joins",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while planning the query");
+    private static void checkPlan(SessionLocal session, String statement, Consumer<String> warnings)
+            throws SQLException {
+        // unlike executeQuery, prepare rejects a second statement
+        Prepared plan = session.prepare(statement);
+        if (!plan.isQuery()) throw new SQLException(ONLY_SELECT);
+        // a plan has the canonical names of types, and quotes all other names
+        String canonical = plan.getPlanSQL(HasSQL.DEFAULT_SQL_FLAGS);
+        if (canonical != null && QueryText.tokens(canonical).contains("JAVA_OBJECT"))
+            throw new SQLException(NO_JAVA_OBJECTS);
+        if (QueryText.usesJson(statement) && QueryText.hasDecimalWithoutDigits(statement)) {
+            warnings.accept("DECIMAL and NUMERIC without a scale round to whole numbers. To keep decimals, write"
+                    + " DECIMAL(20, 2); for whole numbers, DECIMAL(38)");
         }
     }
 
@@ -131,7 +167,7 @@ public final class MessageQuery {
         return new JdbcConnection(url, new Properties(), user, "", false);
     }
 
-    private static SQLException unwrap(Throwable failure) throws IOException {
+    private static SQLException unwrap(Throwable failure, String query) throws IOException {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UncheckedIOException io) throw requireNonNull(io.getCause());
             if (cause instanceof AdminException refusal) throw refusal;
@@ -139,6 +175,7 @@ public final class MessageQuery {
                 return QueryText.tooDeep("the stack, which holds several hundred chained operators");
             if (cause instanceof OutOfMemoryError) return new SQLException(OUT_OF_MEMORY);
         }
+        if (failure instanceof Error error) throw error;
         SQLException sql = DbException.toSQLException(failure);
         String reason = sql instanceof JdbcException h2 ? h2.getOriginalMessage() : sql.getMessage();
         return new SQLException(
@@ -153,6 +190,13 @@ public final class MessageQuery {
                         "the only table is 'messages'; select a queue with WHERE destination = 'queue://NAME'";
                     case ErrorCode.OUT_OF_MEMORY -> OUT_OF_MEMORY;
                     case ErrorCode.DESERIALIZATION_FAILED_1 -> NO_JAVA_OBJECTS;
+                    case ErrorCode.SUM_OR_AVG_ON_WRONG_DATATYPE_1,
+                            ErrorCode.DATA_CONVERSION_ERROR_1,
+                            ErrorCode.FEATURE_NOT_SUPPORTED_1,
+                            ErrorCode.INVALID_VALUE_2,
+                            ErrorCode.FUNCTION_NOT_FOUND_1,
+                            ErrorCode.SYNTAX_ERROR_2 -> QueryText.usesJson(query) ? reason + JSON_HINT : reason;
+                    case ErrorCode.DATABASE_IS_READ_ONLY -> ONLY_SELECT;
                     default -> reason;
                 },
                 sql);

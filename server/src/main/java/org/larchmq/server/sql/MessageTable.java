@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.h2.api.ErrorCode;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
 import org.h2.index.VirtualTableIndex;
+import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
 import org.h2.result.SortOrder;
@@ -44,11 +46,17 @@ final class MessageTable extends VirtualTable {
     private final AdminClient client;
     private final Consumer<String> warnings;
     private final Map<Bounds, List<Row>> cache = new HashMap<>();
+    private final TimeLimit limit;
+    /** For each source, the most rows that one scan has read from it. Only rows beyond that extend the time limit. */
+    private final Map<Map<String, Object>, Long> rowsRead = new HashMap<>();
+
+    private boolean hasScanned;
     private long cachedBytes;
 
-    MessageTable(SessionLocal session, AdminClient client, Consumer<String> warnings) {
+    MessageTable(SessionLocal session, AdminClient client, TimeLimit limit, Consumer<String> warnings) {
         super(session.getDatabase().getMainSchema(), 0, "messages");
         this.client = client;
+        this.limit = limit;
         this.warnings = warnings;
         setColumns(MessageColumn.ALL.stream()
                 .map(column -> new Column(column.name(), column.type()))
@@ -94,6 +102,12 @@ final class MessageTable extends VirtualTable {
                 : Optional.of(JSR310Utils.valueToInstant(value, session));
     }
 
+    /** Refuses a change inside a query, such as {@code OLD TABLE (DELETE ...)}, before it has read all messages. */
+    @Override
+    public void checkWritingAllowed() {
+        throw DbException.get(ErrorCode.DATABASE_IS_READ_ONLY);
+    }
+
     @Override
     public boolean canGetRowCount(SessionLocal session) {
         return false;
@@ -128,6 +142,8 @@ final class MessageTable extends VirtualTable {
         private long seenBytes;
         private @Nullable MessageScan scan;
         private @Nullable Row row;
+        private Map<String, Object> source = Map.of();
+        private long rowsOfSource;
 
         RowCursor(SessionLocal session, Bounds bounds) {
             this.session = session;
@@ -141,13 +157,29 @@ final class MessageTable extends VirtualTable {
             if (cached != null) {
                 row = cached.hasNext() ? cached.next() : null;
             } else {
+                limit.beginRead();
                 row = fetch();
+                limit.endRead(isFirstRead());
                 if (row != null) seenBytes += row.getMemory();
                 if (cachedBytes + seenBytes > CACHE_BYTES) seen.clear();
                 else if (row != null) seen.add(row);
                 else if (cache.putIfAbsent(bounds, seen) == null) cachedBytes += seenBytes;
             }
             return row != null;
+        }
+
+        /** The search for the end counts once for the whole query, since it may pass many empty destinations. */
+        private boolean isFirstRead() {
+            if (row == null || scan == null) {
+                boolean isFirst = !hasScanned;
+                hasScanned = true;
+                return isFirst;
+            }
+            rowsOfSource = scan.source().equals(source) ? rowsOfSource + 1 : 1;
+            source = scan.source();
+            if (rowsOfSource <= rowsRead.getOrDefault(source, 0L)) return false;
+            rowsRead.put(source, rowsOfSource);
+            return true;
         }
 
         private @Nullable Row fetch() {

@@ -19,6 +19,8 @@ final class QueryText {
     static final int MAX_SUBQUERY_DEPTH = 8;
 
     private static final Set<String> QUERY_STARTS = Set.of("SELECT", "WITH", "VALUES", "TABLE");
+    private static final Set<String> JSON_FUNCTIONS = Set.of("JSON_VALUE", "JSON_QUERY", "JSON_EXISTS", "JSON_EXTRACT");
+    private static final Set<String> DECIMAL_TYPES = Set.of("DECIMAL", "DEC", "NUMERIC");
 
     private QueryText() {}
 
@@ -41,6 +43,20 @@ final class QueryText {
         }
     }
 
+    static boolean usesJson(String sql) {
+        return tokens(sql).stream().anyMatch(JSON_FUNCTIONS::contains);
+    }
+
+    /** Whether it names an exact numeric type without precision and scale. Its scale is then 0. */
+    static boolean hasDecimalWithoutDigits(String sql) {
+        List<String> tokens = tokens(sql);
+        for (int i = 0; i < tokens.size(); i++) {
+            boolean hasDigits = i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
+            if (DECIMAL_TYPES.contains(tokens.get(i)) && !hasDigits) return true;
+        }
+        return false;
+    }
+
     static SQLException tooDeep(String limit) {
         return new SQLException("it is nested too deeply: the limit is " + limit + "; simplify it");
     }
@@ -58,7 +74,7 @@ final class QueryText {
             } else if (sql.startsWith("--", at) || sql.startsWith("//", at)) {
                 end = after(sql, "\n", end);
             } else if (sql.startsWith("/*", at)) {
-                end = after(sql, "*/", at + 2);
+                end = afterComment(sql, at);
             } else if (Character.isJavaIdentifierStart(first)) {
                 while (end < sql.length() && Character.isJavaIdentifierPart(sql.charAt(end))) end++;
                 tokens.add(sql.substring(at, end).toUpperCase(Locale.ROOT));
@@ -67,6 +83,18 @@ final class QueryText {
             }
         }
         return tokens;
+    }
+
+    /** Comments nest. */
+    private static int afterComment(String sql, int from) {
+        int at = from;
+        int depth = 0;
+        do {
+            int change = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
+            depth += change;
+            at += change == 0 ? 1 : 2;
+        } while (depth > 0 && at < sql.length());
+        return at;
     }
 
     private static int after(String sql, String terminator, int from) {

@@ -82,6 +82,7 @@ class SqlCommandTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             SELECT COUNT(*) FROM MESSAGES | 1213
             SELECT COUNT(*) FROM messages WHERE consumed | 1
+            SELECT CAST('1e999999999' AS DECFLOAT) | 1E+999999999
             SELECT 'JAVA_OBJECT' AS other | "JAVA_OBJECT"
             SELECT CAST(JSON_VALUE('{"n":1234567890123456.78,"id":18000000000000000000}', '$.n') AS DECIMAL(20, 2)) | 1234567890123456.78
             SELECT COUNT(*) FROM messages WHERE destination IN ('queue://notes', 'queue://DLQ', 'queue://DLQ', NULL) | 6
@@ -120,6 +121,11 @@ class SqlCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             DELETE FROM messages | only a SELECT
+            SELECT * FROM OLD TABLE (DELETE FROM messages) | only a SELECT
+            EXPLAIN ANALYZE UPDATE messages SET tag = 'x' | only a SELECT
+            SELECT SUM(JSON_VALUE(body, '$.n')) FROM messages | AS DECIMAL(20, 2))
+            SELECT * FROM LINK_SCHEMA('t', '', 'jdbc:h2:mem:', '', '', 'public') | Admin rights
+            SELECT * FROM TABLE(o OTHER = (X'aced0005740000')) | never deserialized
             SELECT 1; SELECT 2 | Syntax error
             CREATE ALIAS f FOR 'java.lang.Math.abs(int)' | only a SELECT
             SELECT FILE_READ('DIR/format') | Admin rights
@@ -152,6 +158,8 @@ class SqlCommandTest {
                         "8 levels of subqueries",
                         "SELECT " + "(".repeat(65) + "1" + ")".repeat(65),
                         "64 levels of parentheses",
+                        "SELECT /* /* */ ' */ " + "(".repeat(65) + "1" + ")".repeat(65),
+                        "64 levels of parentheses",
                         "SELECT " + "NOT ".repeat(24_000) + "TRUE",
                         "nested too deeply",
                         "SELECT " + "1+".repeat(49_000) + "1",
@@ -163,6 +171,23 @@ class SqlCommandTest {
                     assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
                     assertThat(ran.err()).contains(limit);
                 });
+    }
+
+    @Test
+    void aQueryIsAbandonedAtItsTimeLimit() {
+        Ran ran = broker.larchmq(
+                "sql", "SELECT MAX(a.id || b.id || c.id) FROM messages a, messages b, messages c", "--timeout", "1");
+
+        assertThat(ran.exitCode()).isEqualTo(ExitCodes.USAGE);
+        assertThat(ran.err()).contains("time limit of 1s", "--timeout");
+    }
+
+    @Test
+    void aCastThatDropsTheDecimalsOfJsonIsPointedOut() {
+        String query = "SELECT CAST(JSON_VALUE('[12.75]', '$[0]') AS %s)";
+
+        assertThat(broker.larchmq("sql", query.formatted("decimal")).err()).contains("round to whole numbers");
+        assertThat(broker.larchmq("sql", query.formatted("DECIMAL(9, 2)")).err()).isEmpty();
     }
 
     private static String nestedSubqueries(int levels) {
