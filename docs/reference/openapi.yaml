@@ -2931,6 +2931,12 @@ paths:
         schema:
           description: Read the messages whose delivery time has not come.
           type: boolean
+      - name: expired
+        in: query
+        required: false
+        schema:
+          description: Include expired messages that have not yet moved to their expiry queue.
+          type: boolean
       - name: selector
         in: query
         required: false
@@ -3102,6 +3108,94 @@ paths:
                 dryRun:
                   description: Show what would happen without changing anything.
                   type: boolean
+                shard:
+                  description: Only on this shard.
+                  type: string
+                  maxLength: 32
+  /api/v1/destination/ids:
+    get:
+      operationId: destination.ids
+      summary: Read the hashes in a deduplication window; used by export.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeduplicationIds'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator, or browse on the destination.
+      x-effect: reveals
+      parameters:
+      - name: destination
+        in: query
+        required: true
+        schema:
+          description: The name of a queue, or topic://NAME.
+          type: string
+          maxLength: 8192
+      - name: from
+        in: query
+        required: false
+        schema:
+          description: The number of the first ID.
+          type: integer
+          minimum: 0
+          maximum: 9223372036854775807
+          default: 0
+      - name: shard
+        in: query
+        required: false
+        schema:
+          description: Only on this shard.
+          type: string
+          maxLength: 32
+  /api/v1/destination/remember:
+    post:
+      operationId: destination.remember
+      summary: Fill an empty deduplication window, newest part first; used by import.
+      responses:
+        '200':
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Outcome'
+        default:
+          $ref: '#/components/responses/Problem'
+      description: Needs the role operator.
+      x-effect: changes
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required:
+              - destination
+              - total
+              - base64
+              properties:
+                destination:
+                  description: The name of a queue, or topic://NAME.
+                  type: string
+                  maxLength: 8192
+                total:
+                  description: The number of IDs in all parts.
+                  type: integer
+                  minimum: 1
+                  maximum: 2147483647
+                base64:
+                  description: The hashes of the IDs, 16 bytes each.
+                  type: string
+                  maxLength: 262144
+                from:
+                  description: The number of the first ID.
+                  type: integer
+                  minimum: 0
+                  maximum: 9223372036854775807
+                  default: 0
                 shard:
                   description: Only on this shard.
                   type: string
@@ -4636,6 +4730,25 @@ components:
           items:
             type: string
         missingShards:
+          type: array
+          items:
+            type: string
+    DeduplicationIds:
+      type: object
+      additionalProperties: false
+      required:
+      - base64
+      - next
+      properties:
+        base64:
+          type: string
+          contentEncoding: base64
+        next:
+          type: integer
+          format: int64
+        shard:
+          type: string
+        shards:
           type: array
           items:
             type: string

@@ -57,6 +57,22 @@ public final class ExtensionRules {
         return name.equals(DELIVER_AT) || name.equals(ARTEMIS_DELIVER_AT);
     }
 
+    /** Whether the property asks for a schedule, even one that {@link #check} refuses. */
+    public static boolean concernsScheduling(String name) {
+        return schedules(name) || name.startsWith("AMQ_SCHEDULED_");
+    }
+
+    /**
+     * Returns the delivery time that the values of {@link #DELIVER_AT} and {@link #ARTEMIS_DELIVER_AT} ask for: the later one, and
+     * 0 only if both are missing.
+     */
+    public static long requestedDeliveryMillis(@Nullable Object deliverAt, @Nullable Object artemisDeliverAt) {
+        if (deliverAt == null && artemisDeliverAt == null) return 0;
+        long own = deliverAt == null ? 0 : deliverAtMillis(DELIVER_AT, deliverAt);
+        long alias = artemisDeliverAt == null ? 0 : deliverAtMillis(ARTEMIS_DELIVER_AT, artemisDeliverAt);
+        return Math.max(1, Math.max(own, alias));
+    }
+
     /** Ignoring the scheduler properties of ActiveMQ Classic would deliver the message early. */
     private static void checkNotScheduled(String name, Object value) {
         if (value.toString().matches("0?")) return;

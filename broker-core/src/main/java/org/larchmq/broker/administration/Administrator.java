@@ -38,6 +38,7 @@ import org.larchmq.broker.session.Views.SettingView;
 import org.larchmq.broker.session.Views.StoreView;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.session.Views.TransactionView;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.broker.state.Schedule;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.ErrorCode;
@@ -207,6 +208,12 @@ public final class Administrator {
         return rooms.settings().policy().explain(isTopic, name).stream()
                 .map(each -> new SettingView(each.setting().name(), each.text(), each.origin()))
                 .toList();
+    }
+
+    /** See {@link DeduplicationWindows#slice}. */
+    public DeduplicationWindows.Slice deduplicationIds(boolean isTopic, String name, long from, int maxIds) {
+        ShardState state = shard.state();
+        return state.deduplicationWindows().slice(Listings.find(state, isTopic, name).id(), from, maxIds);
     }
 
     /** What was set at run time; the origin of each value is its pattern. */

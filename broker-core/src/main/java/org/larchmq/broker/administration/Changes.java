@@ -203,6 +203,11 @@ public final class Changes {
         return committed(() -> importer.store(new Errand().client(), messages, uploadId, dryRun));
     }
 
+    /** See {@link MessageImporter#importIds}. */
+    public CompletableFuture<Long> importIds(boolean isTopic, String name, int total, int from, byte[] fingerprints) {
+        return committed(() -> importer.importIds(Listings.find(state, isTopic, name), total, from, fingerprints));
+    }
+
     /** See {@link MessageImporter#upload}. */
     public CompletableFuture<ImportedMessage.Result> importPart(String uploadId, int offset, byte[] part) {
         return committed(() -> importer.upload(uploadId, offset, part));

@@ -114,6 +114,7 @@ public final class Browser {
     private final long[] nextInMemory = new long[Destination.PRIORITIES];
     private final long[] endInMemory = new long[Destination.PRIORITIES];
     private boolean begun;
+    private boolean showsExpired;
     private WaitingMessage shown;
     private TimeRange time = TimeRange.ALL;
     private Position from = Position.BEGIN;
@@ -141,6 +142,11 @@ public final class Browser {
     /** Shows only messages whose time is in a range. */
     public void limitTo(TimeRange range) {
         time = range;
+    }
+
+    /** Also shows the messages that have expired and are not yet removed. */
+    public void showExpired() {
+        showsExpired = true;
     }
 
     /** Passes over the messages of a priority before an offset. To be called after {@link #beginAt}. */
@@ -253,7 +259,7 @@ public final class Browser {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             return; // reported to the consumer that it would have gone to
         }
-        if (message.isExpired(dispatcher.clock())) return;
+        if (!showsExpired && message.isExpired(dispatcher.clock())) return;
         if (!time.contains(message.timeMillis())) return;
         if (destination().isTopic() && !dispatcher.feed(queue).handOver().selectsLoaded(lane, offset, inMemory)) return;
         int count = dispatcher.feed(queue).handouts().deliveryCount(priority, offset, inMemory);

@@ -12,6 +12,7 @@ import static org.larchmq.broker.settings.DestinationSettings.RETENTION_TIME;
 import static org.larchmq.broker.settings.DestinationSettings.TIME_TO_LIVE;
 import static org.larchmq.broker.settings.DestinationSettings.WHEN_FULL;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.larchmq.broker.settings.DestinationSettings.WhenFull;
 
 /** Compares two sets of values for one destination, and finds the changes that would delete data. */
 @NullMarked
-final class LossPrevention {
+public final class LossPrevention {
     /** The settings that decide how long data is kept. */
     static final List<DestinationSetting<?>> SETTINGS = List.of(
             RETENTION_TIME,
@@ -42,6 +43,25 @@ final class LossPrevention {
     LossPrevention(Map<DestinationSetting<?>, Effective> former, Map<DestinationSetting<?>, Effective> current) {
         this.former = former;
         this.current = current;
+    }
+
+    /** Whether a change can delete data of a destination. Both maps have the texts of its settings by name. */
+    public static boolean deletesData(boolean isTopic, Map<String, String> before, Map<String, String> after) {
+        return !new LossPrevention(effective(before), effective(after))
+                .settingsToKeep(isTopic)
+                .isEmpty();
+    }
+
+    /** Whether a setting decides how long data is kept. */
+    public static boolean concerns(DestinationSetting<?> setting) {
+        return SETTINGS.contains(setting);
+    }
+
+    private static Map<DestinationSetting<?>, Effective> effective(Map<String, String> texts) {
+        Map<DestinationSetting<?>, Effective> values = new HashMap<>();
+        for (DestinationSetting<?> setting : SETTINGS)
+            values.put(setting, new Effective(setting, texts.getOrDefault(setting.name(), setting.defaultText()), ""));
+        return values;
     }
 
     /** Returns the settings that must keep their former values. */

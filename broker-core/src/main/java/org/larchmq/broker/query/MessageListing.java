@@ -21,6 +21,7 @@ import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.StoredView;
 import org.larchmq.broker.session.Views.SubscriptionId;
+import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
 import org.larchmq.broker.state.Schedule.DelayedPlace;
@@ -50,8 +51,14 @@ public final class MessageListing {
      * @param sinceMillis leaves out messages sent before this time; 0 for none. Except in a queue for dead letters, the
      *                    beginning is found by bisection, which may miss messages that stand before older ones
      * @param bodyBytes   how much of each body to copy
+     * @param withExpired whether to include expired messages that are about to move to an expiry queue
      */
-    public record Search(MessageSource source, MessageFilter filter, long sinceMillis, int bodyBytes) {
+    public record Search(
+            MessageSource source, MessageFilter filter, long sinceMillis, int bodyBytes, boolean withExpired) {
+        public Search(MessageSource source, MessageFilter filter, long sinceMillis, int bodyBytes) {
+            this(source, filter, sinceMillis, bodyBytes, false);
+        }
+
         /** Searches the pending messages of a queue. */
         public Search(String queue, MessageFilter filter, long sinceMillis, int bodyBytes) {
             this(MessageSource.queue(queue), filter, sinceMillis, bodyBytes);
@@ -91,6 +98,9 @@ public final class MessageListing {
                     if (search.isInTime(message)) found.add(copy(place, deliveries, message, trail, search.bodyBytes));
                 });
         Destination queue = source.destination();
+        if (search.withExpired
+                && !source.isRetention()
+                && policy.of(queue, DestinationSettings.EXPIRY_QUEUE).isPresent()) messages.withExpired();
         List<Stretch> stretches = Stretch.of(source);
         if (beforeLast.matches()) skipAllBut(Long.parseLong(beforeLast.group(1)), stretches, messages);
         // dead letters stand in the order in which they were given up, not in which they were sent
@@ -227,6 +237,7 @@ public final class MessageListing {
         };
         new SelectedMessages(
                         MessageSources.resolve(shard.state(), source), dispatcher, place, MessageFilter.ALL, reader)
+                .withExpired()
                 .next(1, 1);
         return found.stream().findFirst();
     }

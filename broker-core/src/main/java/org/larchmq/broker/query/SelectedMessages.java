@@ -69,6 +69,12 @@ public final class SelectedMessages implements SessionOutput {
         return browser.browse(messages, bytes);
     }
 
+    /** See {@link Browser#showExpired}. */
+    SelectedMessages withExpired() {
+        browser.showExpired();
+        return this;
+    }
+
     void skipTo(int priority, boolean inMemory, long queueOffset) {
         browser.skipTo(priority, inMemory, queueOffset);
     }

@@ -1,6 +1,8 @@
 package org.larchmq.broker.send;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.DeduplicationEntry;
+import org.larchmq.broker.journal.DeduplicationEntry.WindowCopied;
 import org.larchmq.broker.journal.DeduplicationEntry.WindowTrimmed;
 import org.larchmq.broker.journal.DestinationFingerprint;
 import org.larchmq.broker.journal.FeatureLevel;
@@ -37,6 +40,7 @@ public final class Deduplicator {
     /** A window overshoots by so many ids before an entry trims it. */
     private static final int TRIM_STEP = 256;
 
+    private static final int BLOCK_IDS = DeduplicationWindows.BLOCK_IDS;
     private static final int DROPPED_PER_ENTRY = 1_000;
     private static final String TRACE_DETAIL = "duplicate";
 
@@ -145,6 +149,35 @@ public final class Deduplicator {
             if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
             return null; // delivery and the scrub report corruption
         }
+    }
+
+    /**
+     * Imports a part of an exported window, as far as the limits allow. The newest part comes first, and starts the window if the
+     * destination has none. The others fill it, so an import can be repeated, and never replaces an id.
+     *
+     * @param total the size of the exported window
+     * @param from the number of the part's first id, a multiple of the block size
+     * @return how many ids were added
+     */
+    long importIds(Destination destination, int total, int from, byte[] fingerprints) {
+        shard.journal().require(FeatureLevel.V2, "importing deduplication IDs");
+        int end = from + fingerprints.length / Fingerprint.BYTES;
+        long room = Math.min(windowOf(destination) == 0 ? 0 : windowOf(destination) + TRIM_STEP, maxIds - windows.size());
+        long added = 0;
+        for (int to = end; to > from; ) {
+            int start = (to - 1) / BLOCK_IDS * BLOCK_IDS;
+            byte[] block = Arrays.copyOfRange(
+                    fingerprints, (start - from) * Fingerprint.BYTES, (to - from) * Fingerprint.BYTES);
+            WindowCopied entry = to == total && room > 0 && windows.sizeOf(destination.id()) == 0
+                    ? new WindowCopied(destination.id(), Math.max(0, total - room), total, start, ByteBuffer.wrap(block))
+                    : windows.fillingOf(destination.id(), start, block);
+            if (entry != null) {
+                shard.journal().appendAccepted(entry);
+                added += to - Math.max(start, entry.first());
+            }
+            to = start;
+        }
+        return added;
     }
 
     private void makeRoom(Destination destination) {

@@ -1,25 +1,31 @@
 package org.larchmq.broker.send;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.Detour;
+import org.larchmq.broker.journal.Entry;
 import org.larchmq.broker.journal.FanOut;
 import org.larchmq.broker.journal.ForwardEntry.MessageForwarded;
 import org.larchmq.broker.journal.MessageEntry.MessageStored;
 import org.larchmq.broker.journal.OffsetRanges;
+import org.larchmq.broker.journal.RetentionEntry.RetentionStarted;
+import org.larchmq.broker.journal.RetentionEntry.RetentionTrimmed;
 import org.larchmq.broker.journal.SettlementEntry.Settled;
 import org.larchmq.broker.retention.MessageSources;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
 import org.larchmq.broker.session.MessageSource;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
 import org.larchmq.message.ErrorCode;
@@ -69,7 +75,7 @@ final class ImportedHolders {
                     "there is no durable " + source + "; create it with \"larchmq subscription create '"
                             + source.address()
                             + "' '" + source.subscription() + (client.isEmpty() ? "" : "' --client '" + client)
-                            + "'\" and the --selector of its consumers, or export with --definitions");
+                            + "'\" and the --selector of its consumers, or use 'larchmq export --complete'");
         }
     }
 
@@ -117,9 +123,10 @@ final class ImportedHolders {
         if (trail != null) {
             forward(holder, trail, message, null, content);
         } else {
-            shard.journal()
-                    .append(new MessageStored()
-                            .set(holder.id(), 0, queueOffset, !content.isPersistent(), null, content));
+            append(
+                    holder,
+                    message,
+                    new MessageStored().set(holder.id(), 0, queueOffset, !content.isPersistent(), null, content));
         }
         for (Subscription each : holder.subscriptions()) {
             if (!pending.contains(each)) settle(each, priority, queueOffset);
@@ -150,9 +157,32 @@ final class ImportedHolders {
             Destination holder, Trail trail, ImportedMessage message, @Nullable FanOut fanOut, MessageRef content) {
         Detour detour = new Detour(0, Detour.IN_MEMORY, originId(message, trail, holder), trail);
         long queueOffset = state.nextQueueOffset(holder.id(), content.priority());
-        shard.journal()
-                .appendAccepted(
-                        new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
+        append(holder, message, new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
+    }
+
+    /** Appends a message's entry with its original store time, by which seeks find it and retention trims it. */
+    private void append(Destination holder, ImportedMessage message, Entry entry) {
+        long nowMillis = shard.clock().currentTimeMillis();
+        long storedAtMillis = message.storedAtMillis() == 0 ? nowMillis : Math.min(message.storedAtMillis(), nowMillis);
+        if (holder.retention() != null) adoptRetainedRange(holder, message.retainedSinceMillis());
+        if (message.storedAtMillis() != 0 && retains(holder, message)) markIfBeforeRange(holder, storedAtMillis);
+        shard.journal().appendCopy(entry, storedAtMillis);
+    }
+
+    /** Only a destination that has never stored a message takes over the exported range. Another may lack some of that period. */
+    private void adoptRetainedRange(Destination holder, long sinceMillis) {
+        if (sinceMillis == 0 || sinceMillis >= holder.retention().sinceMillis()) return;
+        boolean isUnused = IntStream.range(0, Destination.PRIORITIES)
+                .allMatch(priority -> holder.retention().endOffset(priority) == 0);
+        if (isUnused) shard.journal().append(new RetentionStarted(holder.id(), state.nextId(), sinceMillis));
+    }
+
+    /** A seek reaches the messages before a truncated range, and warns of gaps. */
+    private void markIfBeforeRange(Destination holder, long storedAtMillis) {
+        Retention retention = holder.retention();
+        if (storedAtMillis >= retention.sinceMillis() || retention.isTruncated()) return;
+        List<Long> releasesNothing = Collections.nCopies(Destination.PRIORITIES, 0L);
+        shard.journal().append(new RetentionTrimmed(holder.id(), retention.sinceMillis(), true, releasesNothing));
     }
 
     /**

@@ -116,6 +116,12 @@ public final class MessageImporter {
                 stored, rejection, sends.admission.maxMessageBytes(), withoutReceiver, withoutOrigin, duplicates);
     }
 
+    /** See {@link Deduplicator#importIds}. */
+    public long importIds(Destination destination, int total, int from, byte[] fingerprints) {
+        if (!sends.admission.hasRoom()) throw new ProtocolException(ErrorCode.DISK_FULL, Admission.DISK_FULL);
+        return sends.writer.deduplicator().importIds(destination, total, from, fingerprints);
+    }
+
     /** Returns false for a duplicate. */
     private boolean store(
             Client client,
@@ -167,6 +173,11 @@ public final class MessageImporter {
                 ? sends.admission.admitNew(target, content, isScheduled)
                 : sends.admission.admitCopy(target, content, isScheduled);
         if (refused != null) throw new ProtocolException(refused.code(), refused.why());
+        boolean hasHistory = message.storedAtMillis() != 0 || message.retainedSinceMillis() != 0;
+        if (hasHistory && !isScheduled && !target.isTopic()) {
+            holders.storeFor(Set.copyOf(target.subscriptions()), target, message, content);
+            return true;
+        }
         if (isScheduled) makeIdUnique(content);
         Fingerprint id = message.isNew() ? sends.writer.idOf(target, content) : null;
         return sends.writer.store(client, target, content, id, isScheduled);

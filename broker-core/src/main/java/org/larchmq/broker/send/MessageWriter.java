@@ -60,6 +60,10 @@ public final class MessageWriter {
         return true;
     }
 
+    Deduplicator deduplicator() {
+        return deduplicator;
+    }
+
     /** Excludes the duplicates of a transaction or branch. Call it right before appending the commit entry. */
     public void dropDuplicates(long transactionId) {
         deduplicator.dropDuplicates(transactionId);

@@ -16,6 +16,8 @@ import org.larchmq.message.Trail;
  * @param trail          its history as a dead letter or moved message
  * @param deadLetteredBy the durable subscription to which it is redriven
  * @param isNew          whether it is admitted like a sent message; otherwise it is a copy, which stays unchanged
+ * @param storedAtMillis when a broker first stored it; 0 for now
+ * @param retainedSinceMillis the start of the retained range that it was exported from; 0 if unknown
  */
 @NullMarked
 public record ImportedMessage(
@@ -27,10 +29,12 @@ public record ImportedMessage(
         @Nullable Trail trail,
         @Nullable SubscriptionRef deadLetteredBy,
         boolean isNew,
+        long storedAtMillis,
+        long retainedSinceMillis,
         MessageRef content) {
     /** A message for a queue, or for all subscriptions of a topic. */
     public ImportedMessage(boolean isTopic, String name, MessageRef content) {
-        this(isTopic, name, List.of(), false, true, null, null, false, content);
+        this(isTopic, name, List.of(), false, true, null, null, false, 0, 0, content);
     }
 
     /** Whether it returns to particular subscriptions or to retention, instead of being published. */

@@ -35,7 +35,7 @@ public final class DeduplicationWindows implements StatePart {
     private static final String WINDOWS = "dedup-window";
     private static final String BLOCKS = "dedup-block";
     private static final int HEAD_RECORD = 27;
-    private static final int BLOCK_IDS = 256;
+    public static final int BLOCK_IDS = 256;
 
     private final Directory directory;
     private final OpenTransactions transactions;
@@ -102,6 +102,30 @@ public final class DeduplicationWindows implements StatePart {
             left -= sizes[i];
         }
         return Integer.MAX_VALUE;
+    }
+
+    /**
+     * Some ids of a window.
+     *
+     * @param next the number at which the following slice starts; 0 if there is none
+     */
+    public record Slice(byte[] fingerprints, long next) {}
+
+    /** Copies ids from a number on, oldest first. Those that the window has lost are zeros. */
+    public Slice slice(int destinationId, long from, int maxIds) {
+        FingerprintRing window = windows.get(destinationId);
+        if (window == null || from >= window.next()) return new Slice(new byte[0], 0);
+        long start = Math.max(from, window.first());
+        long end = Math.min(window.next(), start + maxIds);
+        return new Slice(window.copy(start, end).array(), end < window.next() ? end : 0);
+    }
+
+    /** The entry that adds a block of ids to a window which has their numbers but lacks them; null if it does not. */
+    public @Nullable WindowCopied fillingOf(int destinationId, long from, byte[] fingerprints) {
+        FingerprintRing window = windows.get(destinationId);
+        Block block = new Block(destinationId, from / BLOCK_IDS);
+        if (window == null || loggedFrom.containsKey(block) || block.from(window) >= block.to(window)) return null;
+        return new WindowCopied(destinationId, window.first(), window.next(), from, ByteBuffer.wrap(fingerprints));
     }
 
     // ---- changes

@@ -31,13 +31,14 @@ public final class MessageBuilder {
     private int bodyType = MessageLayout.BODY_BYTES;
     private boolean hasNullBody;
     private boolean isForeignIdUnique;
+    private boolean isExpirationDefault;
     private boolean isPersistent = true;
     private int priority = DEFAULT_PRIORITY;
     private long timestampMillis;
     private long expirationMillis;
     private long deliveryTimeMillis;
     private @Nullable String foreignId;
-    private @Nullable String correlationId;
+    private @Nullable Object correlationId; // a String or a byte[]
     private @Nullable Address replyTo;
     private @Nullable String type;
     private int opaqueProtocol;
@@ -75,6 +76,12 @@ public final class MessageBuilder {
         return this;
     }
 
+    /** Marks the expiration as {@link MessageLayout#EXPIRATION_IS_DEFAULT}. */
+    public MessageBuilder defaultExpiration() {
+        isExpirationDefault = true;
+        return this;
+    }
+
     /** Schedules the message. Of several delivery times, including those in properties, the latest applies. */
     public MessageBuilder deliveryTime(long millis) {
         deliveryTimeMillis = Math.max(deliveryTimeMillis, millis);
@@ -99,6 +106,11 @@ public final class MessageBuilder {
         return this;
     }
 
+    public MessageBuilder correlationIdBytes(byte[] value) {
+        correlationId = value;
+        return this;
+    }
+
     public MessageBuilder replyTo(Address value) {
         Names.checkName(value.name());
         replyTo = value;
@@ -119,15 +131,20 @@ public final class MessageBuilder {
 
     /** @param value null, a String, a Boolean, or a boxed number */
     public MessageBuilder property(String name, @Nullable Object value) {
+        ExtensionRules.check(name, value);
+        copiedProperty(name, value);
+        if (!ExtensionRules.schedules(name)) return this;
+        return deliveryTime(ExtensionRules.requestedDeliveryMillis(
+                properties.get(ExtensionRules.DELIVER_AT), properties.get(ExtensionRules.ARTEMIS_DELIVER_AT)));
+    }
+
+    /** Like {@link #property}, for the copy of a stored message: the property is neither checked nor applied again. */
+    public MessageBuilder copiedProperty(String name, @Nullable Object value) {
         if (name.isEmpty() || name.length() > MAX_NAME_CHARS) {
             throw ProtocolException.malformed("a property name must have 1 to " + MAX_NAME_CHARS + " characters");
         }
         if (properties.size() == MAX_PROPERTIES)
             throw ProtocolException.malformed("a message has at most " + MAX_PROPERTIES + " properties");
-        ExtensionRules.check(name, value);
-        if (value != null && ExtensionRules.schedules(name)) {
-            deliveryTime(ExtensionRules.deliverAtMillis(name, value));
-        }
         properties.put(name, value != null && name.equals(GroupId.PROPERTY) ? value.toString() : value);
         return this;
     }
@@ -173,12 +190,15 @@ public final class MessageBuilder {
 
     private void writeHeaders(ByteWriter out) {
         out.putByte((correlationId != null ? MessageLayout.HAS_CORRELATION_ID : 0)
+                | (correlationId instanceof byte[] ? MessageLayout.CORRELATION_ID_IS_BYTES : 0)
+                | (isExpirationDefault ? MessageLayout.EXPIRATION_IS_DEFAULT : 0)
                 | (replyTo != null ? MessageLayout.HAS_REPLY_TO : 0)
                 | (type != null ? MessageLayout.HAS_TYPE : 0)
                 | (opaque != null ? MessageLayout.HAS_OPAQUE : 0)
                 | (foreignId != null ? MessageLayout.HAS_FOREIGN_ID : 0)
                 | (isForeignIdUnique ? MessageLayout.FOREIGN_ID_IS_UNIQUE : 0));
-        if (correlationId != null) out.putString(correlationId);
+        if (correlationId instanceof byte[] bytes) out.putInt(bytes.length).putBytes(bytes);
+        else if (correlationId != null) out.putString(correlationId.toString());
         if (replyTo != null) out.putByte(replyTo.kind().number()).putShortString(replyTo.name());
         if (type != null) out.putString(type);
         if (opaque != null) out.putByte(opaqueProtocol).putInt(opaque.length).putBytes(opaque);

@@ -1,7 +1,6 @@
 package org.larchmq.server.cli;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.server.json.Json;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Write pending and delayed messages as JSON Lines, without consuming them.",
-            "Without a destination or selector, also write all definitions and retained messages.",
+            "To copy a broker into an empty one, add --complete.",
             "A topic yields the backlog of each durable subscription. 'larchmq import' reads the result."
         },
         mixinStandardHelpOptions = true)
@@ -67,17 +67,20 @@ final class ExportCommand implements Callable<Integer> {
 
     @Option(
             names = "--definitions",
-            negatable = true,
             description = "Include the destinations, their run-time settings and their durable subscriptions.")
-    private @Nullable Boolean definitions;
+    private boolean definitions;
 
-    @Option(names = "--history", negatable = true, description = "Include the consumed messages that retention keeps.")
-    private @Nullable Boolean history;
+    @Option(
+            names = "--complete",
+            description = "Include the definitions, the consumed messages that retention keeps, store times and"
+                    + " deduplication IDs.")
+    private boolean complete;
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "A new file, which appears when the export is complete. Default: standard output.")
+            description = "A new file, which appears when the export is done; compressed if its name ends in .gz."
+                    + " Default: standard output.")
     private @Nullable Path file;
 
     private long skipped;
@@ -87,14 +90,19 @@ final class ExportCommand implements Callable<Integer> {
         if (namesOneSource() && destinations.isEmpty()) {
             throw new CommandException(ExitCodes.USAGE, "--subscription, --client and --retained need a destination");
         }
-        if (namesOneSource() && (Boolean.TRUE.equals(definitions) || Boolean.TRUE.equals(history))) {
+        if (namesOneSource() && (definitions || complete)) {
             throw new CommandException(
                     ExitCodes.USAGE,
-                    "--definitions and --history apply to whole destinations, not to --subscription or --retained");
+                    "--definitions and --complete apply to whole destinations, not to --subscription or --retained");
         }
         // System.out would hide a full disk or a closed pipe
         Exporter exported =
                 file == null ? export(new FileOutputStream(FileDescriptor.out)) : exportTo(file.toAbsolutePath());
+        if (destinations.isEmpty() && selector.isEmpty() && !definitions && !complete && exported.hasMoreToCopy()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("Subscriptions, settings and retained messages are left out. To copy them, add --complete.");
+        }
         spec.commandLine()
                 .getErr()
                 .println("Exported " + Words.count(exported.messages(), "message")
@@ -123,7 +131,9 @@ final class ExportCommand implements Callable<Integer> {
         try {
             Exporter exported;
             try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-                exported = export(out);
+                GZIPOutputStream gzip = target.toString().endsWith(".gz") ? new GZIPOutputStream(out, 64 << 10) : null;
+                exported = export(gzip == null ? out : gzip);
+                if (gzip != null) gzip.finish();
                 out.getFD().sync();
             }
             Files.move(partial, target);
@@ -146,9 +156,7 @@ final class ExportCommand implements Callable<Integer> {
         if (namesOneSource()) {
             for (Address address : named) exporter.exportSource(source(address));
         } else {
-            boolean isFull = named.isEmpty() && selector.isEmpty();
-            exporter.exportDestinations(
-                    named, requireNonNullElse(definitions, isFull), requireNonNullElse(history, isFull));
+            exporter.exportDestinations(named, definitions || complete, complete);
         }
         out.flush();
         return exporter;

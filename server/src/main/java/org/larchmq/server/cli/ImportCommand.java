@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.server.json.Json;
@@ -65,18 +69,19 @@ final class ImportCommand implements Callable<Integer> {
         try (LineFile lines = file.toString().equals("-") ? LineFile.spool(System.in) : LineFile.open(file);
                 ReadProgress progress = ReadProgress.onStandardError((dryRun ? 1 : 2) * lines.sizeBytes())) {
             FileImport importer = new FileImport(client, lines, target, from, progress::read);
-            // a real import goes on up to a limit, since consumers may make room meanwhile
-            FileImport.Validation checked = importer.validate(dryRun, notice -> {
+            Consumer<String> notices = notice -> {
                 progress.clear();
                 spec.commandLine().getErr().println(Tables.printable(notice));
-            });
+            };
+            // a real import goes on up to a limit, since consumers may make room meanwhile
+            FileImport.Validation checked = importer.validate(dryRun, notices);
             if (checked.invalid() > 0) {
                 throw new CommandException(
                         ExitCodes.USAGE,
                         "found " + (checked.hasMoreInvalid() ? "at least " : "")
                                 + Words.count(checked.invalid(), "invalid line") + "; nothing was imported");
             }
-            done = dryRun ? checked.summary() : importer.run();
+            done = dryRun ? checked.summary() : runUntilInterrupted(importer, notices);
         }
         Map<String, Object> result = Json.of("summary", describe(done), "count", done.messages());
         result.putAll(Json.of("expired", done.expired(), "withoutReceiver", done.withoutReceiver()));
@@ -84,6 +89,34 @@ final class ImportCommand implements Callable<Integer> {
         result.put("duplicates", done.duplicates());
         output.printDone(spec.commandLine().getOut(), result);
         return ExitCodes.OK;
+    }
+
+    /** On Ctrl-C or SIGTERM the request in flight is completed, so that the line from which to resume is known. */
+    private FileImport.Summary runUntilInterrupted(FileImport importer, Consumer<String> notices) throws IOException {
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        Thread hook = new Thread(() -> {
+            isInterrupted.set(true);
+            String unknown = "larchmq: the import was interrupted, and the broker does not answer";
+            String text = outcome.completeOnTimeout(unknown, 1, TimeUnit.MINUTES).join();
+            spec.commandLine().getErr().println(Tables.printable(text));
+            spec.commandLine().getErr().flush();
+        });
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            FileImport.Summary done = importer.run(isInterrupted::get, notices);
+            outcome.complete(describe(done));
+            return done;
+        } catch (IOException | RuntimeException e) {
+            outcome.complete("larchmq: " + e.getMessage());
+            throw e;
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException shuttingDown) {
+                new CompletableFuture<Void>().join(); // the hook reports, and the JVM then halts
+            }
+        }
     }
 
     private String describe(FileImport.Summary done) {

@@ -41,6 +41,10 @@ public final class LineFields {
         return text(name).orElseThrow(() -> new IllegalArgumentException("'" + name + "' is missing"));
     }
 
+    public byte[] bytes(String name) {
+        return TypedValues.base64(requiredText(name), "'" + name + "'");
+    }
+
     public Address address(String name) {
         return address(name, requiredText(name));
     }
@@ -68,7 +72,7 @@ public final class LineFields {
         return typed(name, Map.class, "an object").map(Json::object);
     }
 
-    int number(String name, int max, int otherwise) {
+    public int number(String name, int max, int otherwise) {
         String expected = "an integer from 0 to " + max;
         Object value = integerIfWhole(name);
         if (value == null) return otherwise;
@@ -86,6 +90,13 @@ public final class LineFields {
         if (time.isBefore(Instant.EPOCH) || time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE)))
             throw mustBe(name, expected);
         return time.toEpochMilli();
+    }
+
+    /** Like {@link #millis}, for a time on which the broker acts; 0 if it is absent. Seconds would silently mean January 1970. */
+    long deadline(String name) {
+        if (integerIfWhole(name) instanceof Long number && number >= 1_000_000_000L && number < 10_000_000_000L)
+            throw new IllegalArgumentException("'" + name + "' looks like seconds since 1970; write milliseconds");
+        return millis(name, 0);
     }
 
     /** Data frames write 7 as 7.0, and converters from CSV as "7". */

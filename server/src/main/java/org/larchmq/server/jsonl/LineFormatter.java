@@ -40,6 +40,7 @@ public final class LineFormatter {
         fields.put("priority", MessageLayout.priority(head, 0));
         fields.put("persistent", MessageLayout.isPersistent(head, 0));
         putTime(fields, "expiration", MessageLayout.expirationMillis(head, 0));
+        if (MessageLayout.hasDefaultExpiration(head, 0)) fields.put("defaultExpiration", true);
         putTime(fields, "deliveryTime", MessageLayout.deliveryTimeMillis(head, 0));
 
         int propertiesAt = MessageLayout.propertiesAt(head, 0);

@@ -14,7 +14,6 @@ import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ExtensionRules;
-import org.larchmq.message.GroupId;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.MessageRef;
@@ -24,6 +23,7 @@ import org.larchmq.message.Trail;
 import org.larchmq.message.Units;
 import org.larchmq.message.Utf8;
 import org.larchmq.message.Values;
+import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.server.json.InputLimits;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -39,11 +39,14 @@ public final class LineParser {
             "subscriptions",
             "consumed",
             "retained",
+            "storedAt",
+            "retainedSince",
             "id",
             "timestamp",
             "priority",
             "persistent",
             "expiration",
+            "defaultExpiration",
             "deliveryTime",
             "correlationId",
             "replyTo",
@@ -65,8 +68,6 @@ public final class LineParser {
             "at",
             "consumer",
             "redriven");
-    private static final int DEFAULT_PRIORITY = 4;
-    private static final int MAX_PROPERTIES = 0xFFFF;
     private static final SecureRandom IDS = new SecureRandom();
 
     private LineParser() {}
@@ -98,8 +99,14 @@ public final class LineParser {
         Optional<LineFields> trail = fields.object("trail").map(json -> new LineFields(json, TRAIL_FIELDS));
         boolean consumed = fields.flag("consumed").orElse(false);
         boolean retained = fields.flag("retained").orElse(true);
-        boolean isNew =
-                fields.text("id").isEmpty() && trail.isEmpty() && subscriptions.isEmpty() && !consumed && retained;
+        long storedAtMillis = fields.deadline("storedAt");
+        boolean isNew = fields.text("id").isEmpty()
+                && trail.isEmpty()
+                && subscriptions.isEmpty()
+                && !consumed
+                && retained
+                && storedAtMillis == 0
+                && fields.get("retainedSince") == null;
         ImportedMessage message = new ImportedMessage(
                 destination.isTopic(),
                 destination.name(),
@@ -109,13 +116,32 @@ public final class LineParser {
                 trail.map(LineParser::trail).orElse(null),
                 trail.flatMap(LineParser::deadLetteredBy).orElse(null),
                 isNew,
+                storedAtMillis,
+                fields.deadline("retainedSince"),
                 encode(fields, isBodyUploaded));
         if (message.consumed() && !subscriptions.isEmpty())
             throw LineFields.mustBe("consumed", "left out if there is a subscription");
         boolean isScheduled = message.content().deliveryTimeMillis() > System.currentTimeMillis();
-        if (isScheduled && message.trail() == null && (message.namesHolders() || !message.retained()))
-            throw LineFields.mustBe("deliveryTime", "in the past with 'subscription', 'consumed' or 'retained'");
+        if (isScheduled && message.trail() == null && (message.namesHolders() || !message.retained())) {
+            throw LineFields.mustBe(
+                    "deliveryTime",
+                    "in the past with 'subscription', 'consumed' or 'retained'; 0 overrides a scheduling property");
+        }
         return message;
+    }
+
+    /** Whether the properties of a line would delay it, or make it invalid, if it had no delivery time. */
+    public static boolean asksForLaterDelivery(Map<String, Object> properties) {
+        if (properties.keySet().stream().noneMatch(ExtensionRules::concernsScheduling)) return false;
+        MessageBuilder probe = new MessageBuilder();
+        try {
+            properties.forEach((name, json) -> {
+                if (ExtensionRules.concernsScheduling(name)) probe.property(name, TypedValues.fromJson(json, name));
+            });
+            return probe.encodeHead(0, 0, 0).deliveryTimeMillis() > System.currentTimeMillis();
+        } catch (ProtocolException | IllegalArgumentException e) {
+            return true;
+        }
     }
 
     /** Returns the line without its body, which is uploaded separately. */
@@ -127,63 +153,37 @@ public final class LineParser {
     }
 
     private static MessageRef encode(LineFields fields, boolean isBodyUploaded) {
-        Map<String, Object> properties = fields.object("properties").orElse(Map.of());
         MessageId id = fields.text("id").map(LineParser::id).orElseGet(() -> new MessageId(IDS.nextLong(), 1));
         int type = bodyType(fields);
         Object body = fields.get("body");
         if (isBodyUploaded && (body != null || type == MessageLayout.BODY_NONE)) {
             throw new IllegalArgumentException("an uploaded body needs a 'bodyType' and no 'body'");
         }
-        boolean isNull = body == null
-                && !isBodyUploaded
-                && (type == MessageLayout.BODY_TEXT || type == MessageLayout.BODY_OBJECT);
-        int flags = (fields.flag("persistent").orElse(true) ? MessageLayout.FLAG_PERSISTENT : 0)
-                | (isNull ? MessageLayout.FLAG_NULL_BODY : 0)
-                | (properties.get(GroupId.PROPERTY) != null ? MessageLayout.FLAG_KEYED : 0);
-
-        ByteWriter out =
-                new ByteWriter(512).putByte(MessageLayout.CURRENT_VERSION).putByte(type);
-        out.putByte(flags).putByte(fields.number("priority", 9, DEFAULT_PRIORITY));
-        out.putLong(fields.millis("timestamp", System.currentTimeMillis()));
-        out.putLong(fields.millis("expiration", 0)).putLong(deliveryTimeMillis(fields, properties));
-        out.putLong(id.producerId()).putLong(id.sequence());
-        out.putInt(properties.get(MessageLayout.TAG_PROPERTY) instanceof String tag ? MessageLayout.tagHash(tag) : 0);
-        out.putInt(0).putInt(0).putInt(0); // the three sizes, patched below
-        writeHeaders(fields, out);
-        int propertiesAt = out.size();
-        writeProperties(properties, out);
-        int bodyAt = out.size();
-        if (bodyAt > Protocol.LARGE_MESSAGE_BYTES) {
-            throw new IllegalArgumentException(
-                    "headers and properties exceed " + Units.size(Protocol.LARGE_MESSAGE_BYTES));
-        }
+        MessageBuilder message = new MessageBuilder()
+                .bodyType(type)
+                .persistent(fields.flag("persistent").orElse(true))
+                .priority(fields.number("priority", 9, MessageBuilder.DEFAULT_PRIORITY))
+                .timestamp(fields.millis("timestamp", System.currentTimeMillis()))
+                .expiration(fields.deadline("expiration"))
+                .deliveryTime(fields.deadline("deliveryTime"));
+        if (fields.flag("defaultExpiration").orElse(false)) message.defaultExpiration();
+        ByteWriter out = new ByteWriter(512);
         if (body != null) writeBody(type, body, out);
         else if (!isBodyUploaded && MessageParts.hasValues(type)) out.putInt(0);
-        out.patchInt(MessageLayout.HEADER_SIZE, propertiesAt - MessageLayout.FIXED_BYTES);
-        out.patchInt(MessageLayout.PROPERTY_SIZE, bodyAt - propertiesAt);
-        out.patchInt(MessageLayout.BODY_SIZE, out.size() - bodyAt);
-        return new MessageRef(out.toByteBuffer(), 0, out.size());
-    }
-
-    /**
-     * Checks the extension properties of a line without an ID as for a sent message, and applies those that schedule it. The
-     * properties of an exported line have taken effect before, and may predate a reschedule.
-     */
-    private static long deliveryTimeMillis(LineFields fields, Map<String, Object> properties) {
-        long latest = fields.millis("deliveryTime", 0);
-        if (fields.text("id").isPresent()) return latest;
-        for (Map.Entry<String, Object> property : properties.entrySet()) {
-            String name = property.getKey();
-            Object value = TypedValues.fromJson(property.getValue(), "property '" + Trail.cut(name, 60) + "'");
-            try {
-                ExtensionRules.check(name, value);
-            } catch (ProtocolException e) {
-                throw new IllegalArgumentException(e.getMessage(), e);
+        else if (!isBodyUploaded && (type == MessageLayout.BODY_TEXT || type == MessageLayout.BODY_OBJECT))
+            message.nullBody();
+        try {
+            addHeaders(fields, message);
+            addProperties(fields, message);
+            MessageRef encoded = message.encode(id.producerId(), id.sequence(), out.toByteBuffer());
+            if (MessageLayout.bodyAt(encoded.buffer(), 0) > Protocol.LARGE_MESSAGE_BYTES) {
+                throw new IllegalArgumentException(
+                        "headers and properties exceed " + Units.size(Protocol.LARGE_MESSAGE_BYTES));
             }
-            if (value != null && ExtensionRules.schedules(name))
-                latest = Math.max(latest, ExtensionRules.deliverAtMillis(name, value));
+            return encoded;
+        } catch (ProtocolException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return latest;
     }
 
     private static int bodyType(LineFields fields) {
@@ -197,60 +197,50 @@ public final class LineParser {
         return type;
     }
 
-    private static void writeHeaders(LineFields fields, ByteWriter out) {
+    private static void addHeaders(LineFields fields, MessageBuilder message) {
         Object correlationId = TypedValues.fromJson(fields.get("correlationId"), "'correlationId'");
-        Optional<String> replyTo = fields.text("replyTo");
-        Optional<String> jmsType = fields.text("jmsType");
-        Optional<Map<String, Object>> protocolData = fields.object("protocolData");
-        Optional<String> foreignId = fields.text("foreignId");
-        out.putByte((correlationId != null ? MessageLayout.HAS_CORRELATION_ID : 0)
-                | (correlationId instanceof byte[] ? MessageLayout.CORRELATION_ID_IS_BYTES : 0)
-                | (replyTo.isPresent() ? MessageLayout.HAS_REPLY_TO : 0)
-                | (jmsType.isPresent() ? MessageLayout.HAS_TYPE : 0)
-                | (protocolData.isPresent() ? MessageLayout.HAS_OPAQUE : 0)
-                | (foreignId.isPresent() ? MessageLayout.HAS_FOREIGN_ID : 0));
-        if (correlationId instanceof byte[] bytes) out.putInt(bytes.length).putBytes(bytes);
-        else if (correlationId != null) out.putString(correlationId.toString());
-        replyTo.ifPresent(text -> {
+        if (correlationId instanceof byte[] bytes) message.correlationIdBytes(bytes);
+        else if (correlationId != null) message.correlationId(correlationId.toString());
+        fields.text("replyTo").ifPresent(text -> {
             boolean isTemporary = text.startsWith("temp-queue://") || text.startsWith("temp-topic://");
             Address address = LineFields.address("replyTo", isTemporary ? text.substring("temp-".length()) : text);
             DestinationKind temporary =
                     address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
-            out.putByte((isTemporary ? temporary : address.kind()).number()).putShortString(address.name());
+            message.replyTo(
+                    new org.larchmq.protocol.message.Address(isTemporary ? temporary : address.kind(), address.name()));
         });
-        jmsType.ifPresent(out::putString);
-        protocolData.ifPresent(json -> writeProtocolData(json, out));
-        foreignId.ifPresent(out::putString);
+        fields.text("jmsType").ifPresent(message::type);
+        fields.object("protocolData").ifPresent(json -> addProtocolData(json, message));
+        fields.text("foreignId").ifPresent(message::foreignId);
     }
 
-    private static void writeProtocolData(Map<String, Object> json, ByteWriter out) {
+    private static void addProtocolData(Map<String, Object> json, MessageBuilder message) {
         String name = json.size() == 1 ? json.keySet().iterator().next() : "";
         Integer protocol = LineFormatter.PROTOCOLS.get(name);
         if (protocol == null) throw LineFields.mustBe("protocolData", "an object with one field, amqp or rocketmq");
-        byte[] data = TypedValues.base64(json.get(name), "'protocolData'");
-        out.putByte(protocol).putInt(data.length).putBytes(data);
+        message.opaque(protocol, TypedValues.base64(json.get(name), "'protocolData'"));
     }
 
-    /** Names need not be Java identifiers, because clients of other protocols can send any. */
-    private static void writeProperties(Map<String, Object> properties, ByteWriter out) {
-        if (properties.size() > MAX_PROPERTIES)
-            throw new IllegalArgumentException("more than " + MAX_PROPERTIES + " properties");
-        out.putShort(properties.size());
-        properties.forEach((name, json) -> {
-            if (name.isEmpty()) throw new IllegalArgumentException("a property has no name");
+    /**
+     * The properties of a line without an ID are checked and applied as for a sent message. Those of a copy have taken effect
+     * before, and may predate a reschedule. An ID alone does not make a copy of the schedule: that takes a delivery time or a trail.
+     * Names need not be Java identifiers, because clients of other protocols can send any.
+     */
+    private static void addProperties(LineFields fields, MessageBuilder message) {
+        boolean hasId = fields.text("id").isPresent();
+        boolean statesSchedule = fields.get("deliveryTime") != null || fields.get("trail") != null;
+        fields.object("properties").orElse(Map.of()).forEach((name, json) -> {
             String what = "property '" + Trail.cut(name, 60) + "'";
             Object value = TypedValues.fromJson(json, what);
             if (value instanceof byte[] || value instanceof Character)
                 throw new IllegalArgumentException(what + " has a type that only bodies allow");
-            boolean isGroup = name.equals(GroupId.PROPERTY);
-            if (isGroup && value != null) value = value.toString(); // as the client does
-            if (value != null
-                    && (isGroup || name.equals(MessageLayout.TAG_PROPERTY))
-                    && !(value instanceof String text && Utf8.encode(text).length <= GroupId.MOST_BYTES)) {
-                throw new IllegalArgumentException(
-                        what + " must be a string of at most " + GroupId.MOST_BYTES + " bytes");
-            }
-            Values.write(out.putShortString(name), value);
+            // the store relies on a valid group and tag
+            boolean applies = !hasId
+                    || name.equals(ExtensionRules.GROUP_ID)
+                    || name.equals(ExtensionRules.TAG)
+                    || (!statesSchedule && ExtensionRules.concernsScheduling(name));
+            if (applies) message.property(name, value);
+            else message.copiedProperty(name, value);
         });
     }
 

@@ -35,6 +35,8 @@ public final class TransferOperations {
 
     private static final Parameter<Boolean> DELAYED =
             Parameter.flag("delayed", "Read the messages whose delivery time has not come.");
+    private static final Parameter<Boolean> EXPIRED =
+            Parameter.flag("expired", "Include expired messages that have not yet moved to their expiry queue.");
     private static final Parameter<String> ID = Parameter.text("id", "The JMSMessageID.");
     private static final Parameter<Long> PART = Parameter.number("part", "Which part, from 0.", 0, Integer.MAX_VALUE)
             .or(0L);
@@ -75,7 +77,8 @@ public final class TransferOperations {
                                 ReplayOperations.SUBSCRIPTION,
                                 ReplayOperations.CLIENT,
                                 ReplayOperations.RETAINED,
-                                DELAYED)
+                                DELAYED,
+                                EXPIRED)
                         .with(MessageOperations.SELECTOR, MessageOperations.FROM, MessageOperations.BEFORE)
                         .paged()
                         .lists(EncodedMessage.class, TransferOperations::read),
@@ -121,7 +124,8 @@ public final class TransferOperations {
     private static Page<StoredView> slice(Call call, String after, int limit) {
         MessageFilter filter = MessageOperations.filter(call);
         if (!call.get(DELAYED)) {
-            var search = new MessageListing.Search(ReplayOperations.source(call), filter, 0, Integer.MAX_VALUE);
+            var search = new MessageListing.Search(
+                    ReplayOperations.source(call), filter, 0, Integer.MAX_VALUE, call.get(EXPIRED));
             return call.read(
                     shard -> shard.messages().page(search, after.isEmpty() ? MessageListing.FIRST : after, limit));
         }

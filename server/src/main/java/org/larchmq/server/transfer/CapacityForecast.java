@@ -3,17 +3,26 @@ package org.larchmq.server.transfer;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
+import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.TextValues;
+import org.larchmq.message.Units;
 import org.larchmq.message.Wildcards;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -21,7 +30,7 @@ import org.larchmq.server.process.AdminClient;
 
 /**
  * Adds up the lines of a dry run against the limits that no single line exceeds, assuming that nothing is consumed meanwhile.
- * Limits apply per shard, and the forecast assumes an even spread. Each exceeded limit is reported once.
+ * Limits apply per shard, and the forecast assumes an even spread, and that every selector selects. Each exceeded limit is reported once.
  */
 @NullMarked
 final class CapacityForecast {
@@ -29,19 +38,36 @@ final class CapacityForecast {
     private final DefinitionImport definitions;
     private final Map<Address, Map<String, Object>> existing = new HashMap<>();
     private final Set<Address> created = new HashSet<>();
-    private final Map<Address, Limits> limits = new HashMap<>();
-    private final Map<List<Object>, Long> totals = new HashMap<>();
+    private final Map<Address, Holder> holders = new HashMap<>();
+    private final Set<Address> patterns = new HashSet<>();
+    private final Map<Address, List<SubscriptionRef>> definedSubscriptions = new HashMap<>();
     private final long maxDestinations;
     private final long maxScheduled;
-    private final long scheduled;
+    private final long scheduledBefore;
+    private long scheduled;
 
-    private record Limits(long messages, long bytes, boolean dropsOldest) {}
+    private record Limits(long messages, long bytes, long ageMillis, boolean dropsOldest) {
+        boolean hasAny() {
+            return Math.min(messages, Math.min(bytes, ageMillis)) != DestinationSettings.NO_LIMIT;
+        }
+    }
+
+    /** What a queue or subscription holds. */
+    private static final class Backlog {
+        private long messages;
+        private long bytes;
+        private long ageMillis;
+    }
+
+    /** A queue, topic or pattern. It has no backlogs if it has no limits, or after it was reported. */
+    private record Holder(Limits limits, Map<SubscriptionRef, Backlog> backlogs) {}
 
     CapacityForecast(AdminClient client, DefinitionImport definitions) throws IOException {
         this.client = client;
         this.definitions = definitions;
         for (Map<String, Object> row : new PageCursor(client, "destination list", Map.of()).remaining())
             existing.put(Address.parse(String.valueOf(row.get("destination"))), row);
+        existing.keySet().stream().filter(CapacityForecast::isPattern).forEach(patterns::add);
         int shards =
                 Json.objects(client.call("shard list", Map.of()).get("items")).size();
         Map<Object, String> settings = new HashMap<>();
@@ -51,9 +77,10 @@ final class CapacityForecast {
         maxDestinations =
                 Math.max(1, shards) * TextValues.wholeNumber(requireNonNull(settings.get("limits.maxDestinations")));
         maxScheduled = Math.max(1, shards) * TextValues.wholeNumber(requireNonNull(settings.get("schedule.max")));
-        scheduled = existing.keySet().stream()
+        scheduledBefore = existing.keySet().stream()
                 .mapToLong(each -> figure(each, "delayed"))
                 .sum();
+        scheduled = scheduledBefore;
     }
 
     /** @throws IllegalArgumentException naming the limit */
@@ -61,7 +88,21 @@ final class CapacityForecast {
         if (!existing.containsKey(address)
                 && created.add(address)
                 && existing.size() + created.size() == maxDestinations + 1)
-            throw exceeded(address + " would exceed limits.maxDestinations", maxDestinations);
+            throw exceeded(address + " would exceed limits.maxDestinations (" + maxDestinations + ")");
+    }
+
+    /** @throws IllegalArgumentException naming the limit */
+    void subscribe(Definition.Subscription defined) {
+        create(defined.topic());
+        if (isPattern(defined.topic()) && !defined.literal()) patterns.add(defined.topic());
+        SubscriptionRef named = new SubscriptionRef(defined.name(), Optional.of(defined.clientId()));
+        definedSubscriptions.computeIfAbsent(defined.topic(), topic -> new ArrayList<>()).add(named);
+        Holder holder = holders.get(defined.topic());
+        if (holder != null && holder.limits().hasAny()) holder.backlogs().putIfAbsent(named, new Backlog());
+    }
+
+    private static boolean isPattern(Address address) {
+        return address.isTopic() && Wildcards.isPattern(address.name());
     }
 
     /** @throws IllegalArgumentException naming the limit */
@@ -71,34 +112,98 @@ final class CapacityForecast {
         if (message.consumed()) return;
         if (message.content().deliveryTimeMillis() > System.currentTimeMillis()
                 && message.trail() == null
-                && crosses(List.of("scheduled"), scheduled, 1, maxScheduled))
-            throw exceeded("the message would exceed schedule.max", maxScheduled);
+                && scheduled++ == Math.max(maxScheduled, scheduledBefore))
+            throw exceeded("the message would exceed schedule.max (" + maxScheduled + ")");
 
-        Limits limit = limitsOf(address);
-        boolean isPublished = address.isTopic() && message.subscriptions().isEmpty();
-        if (isPublished && (limit.dropsOldest() || figure(address, "subscriptions") == 0)) return;
-        long pending = figure(address, "unsettled") + figure(address, "delayed");
-        List<?> backlogs = message.subscriptions().isEmpty() ? List.of("") : message.subscriptions();
-        for (Object backlog : backlogs) {
-            String name = backlog instanceof SubscriptionRef named ? "subscription '" + named.name() + "' of " : "";
-            if (crosses(List.of(address, backlog, "messages"), pending, 1, limit.messages()))
-                throw exceeded(name + address + " would exceed limit.messages", limit.messages());
-            if (crosses(List.of(address, backlog, "bytes"), 0, message.content().size(), limit.bytes()))
-                throw exceeded(name + address + " would exceed limit.bytes", limit.bytes());
+        addTo(address, message);
+        if (!address.isTopic() || !message.subscriptions().isEmpty()) return;
+        for (Address pattern : patterns) {
+            if (!pattern.equals(address)
+                    && DestinationPattern.parse(pattern.toString()).matches(true, address.name()))
+                addTo(pattern, message);
         }
     }
 
-    /** Whether this is the first addition to a total that has reached its limit. */
-    private boolean crosses(List<Object> key, long initial, long added, long limit) {
-        if (limit == DestinationSettings.NO_LIMIT) return false;
-        long before = totals.getOrDefault(key, initial);
-        totals.put(key, before >= limit ? Long.MIN_VALUE : before + added);
-        return before >= limit;
+    /** The broker refuses a message if any subscription is full, or with drop-oldest if one that the line names is. */
+    private void addTo(Address address, ImportedMessage message) throws IOException {
+        Holder holder = holder(address);
+        Limits limit = holder.limits();
+        if (limit.dropsOldest() && message.subscriptions().isEmpty()) return;
+        long sizeBytes = message.content().size();
+        for (Map.Entry<SubscriptionRef, Backlog> each : holder.backlogs().entrySet()) {
+            Backlog backlog = each.getValue();
+            boolean receives = receives(each.getKey(), message);
+            if (limit.dropsOldest() && (!receives || backlog.messages == 0)) continue;
+            String reached = "";
+            if (backlog.messages >= limit.messages()) reached = "limit.messages (" + limit.messages() + ")";
+            else if (backlog.bytes + (limit.dropsOldest() ? sizeBytes - 1 : 0) >= limit.bytes())
+                reached = "limit.bytes (" + limit.bytes() + ")";
+            else if (!limit.dropsOldest() && backlog.ageMillis >= limit.ageMillis())
+                reached = "limit.age (" + Units.duration(limit.ageMillis()) + ")";
+            if (reached.isEmpty()) continue;
+            String name = address.isTopic() ? "subscription '" + each.getKey().name() + "' of " : "";
+            holder.backlogs().clear();
+            throw exceeded(name + address + " would exceed " + reached);
+        }
+        long ageMillis = message.storedAtMillis() == 0 ? 0 : System.currentTimeMillis() - message.storedAtMillis();
+        holder.backlogs().forEach((subscription, backlog) -> {
+            if (!receives(subscription, message)) return;
+            backlog.messages++;
+            backlog.bytes += sizeBytes;
+            backlog.ageMillis = Math.max(backlog.ageMillis, ageMillis);
+        });
     }
 
-    private static IllegalArgumentException exceeded(String what, long limit) {
+    private static boolean receives(SubscriptionRef subscription, ImportedMessage message) {
+        return message.subscriptions().isEmpty()
+                || message.subscriptions().contains(subscription)
+                || message.subscriptions().contains(new SubscriptionRef(subscription.name(), Optional.empty()));
+    }
+
+    private Holder holder(Address address) throws IOException {
+        Holder known = holders.get(address);
+        if (known != null) return known;
+        Holder holder = new Holder(limitsOf(address), new LinkedHashMap<>());
+        holders.put(address, holder);
+        if (!holder.limits().hasAny()) return holder;
+        if (existing.containsKey(address)) {
+            for (Map<String, Object> source : PageCursor.backlogs(client, address)) {
+                var subscription = new SubscriptionRef(
+                        String.valueOf(source.getOrDefault("subscription", "")),
+                        Optional.of(String.valueOf(source.getOrDefault("client", ""))));
+                Backlog backlog = measure(source);
+                backlog.messages += figure(address, "delayed");
+                holder.backlogs().put(subscription, backlog);
+            }
+        } else if (!address.isTopic()) {
+            holder.backlogs().put(new SubscriptionRef("", Optional.empty()), new Backlog());
+        }
+        for (SubscriptionRef named : definedSubscriptions.getOrDefault(address, List.of()))
+            holder.backlogs().putIfAbsent(named, new Backlog());
+        return holder;
+    }
+
+    /** Reads a backlog without its large bodies, since the broker reports no size for it. */
+    private Backlog measure(Map<String, Object> source) throws IOException {
+        Backlog backlog = new Backlog();
+        PageCursor messages = new PageCursor(client, "message read", source);
+        for (var stored = messages.next(); stored != null; stored = messages.next()) {
+            Map<String, Object> state = Json.object(stored.get("message"));
+            ByteBuffer encoded = ByteBuffer.wrap(Base64.getDecoder().decode(String.valueOf(stored.get("base64"))));
+            backlog.messages++;
+            backlog.bytes += encoded.limit();
+            if (MessageLayout.isLarge(encoded, 0)) backlog.bytes += ImportPass.number(state, "bodyBytes");
+            if (state.get("time") instanceof String time) {
+                long ageMillis = System.currentTimeMillis() - Instant.parse(time).toEpochMilli();
+                backlog.ageMillis = Math.max(backlog.ageMillis, ageMillis);
+            }
+        }
+        return backlog;
+    }
+
+    private static IllegalArgumentException exceeded(String what) {
         return new IllegalArgumentException(
-                what + " (" + limit + "), and the import would stop here; raise the limit, or make room first");
+                what + ", and the import would stop here; raise the limit, or make room first");
     }
 
     private long figure(Address address, String name) {
@@ -106,16 +211,15 @@ final class CapacityForecast {
     }
 
     private Limits limitsOf(Address address) throws IOException {
-        Limits known = limits.get(address);
-        if (known != null) return known;
         Map<String, String> settings = PageCursor.settings(client, address);
         int shards = existing.getOrDefault(address, Map.of()).get("shards") instanceof List<?> all ? all.size() : 1;
-        known = new Limits(
+        return new Limits(
                 times(shards, value(address, settings, DestinationSettings.LIMIT_MESSAGES)),
                 times(shards, value(address, settings, DestinationSettings.LIMIT_BYTES)),
-                value(address, settings, DestinationSettings.WHEN_FULL) == DestinationSettings.WhenFull.DROP_OLDEST);
-        limits.put(address, known);
-        return known;
+                value(address, settings, DestinationSettings.LIMIT_AGE),
+                address.isTopic()
+                        && value(address, settings, DestinationSettings.WHEN_FULL)
+                                == DestinationSettings.WhenFull.DROP_OLDEST);
     }
 
     private <T> T value(Address address, Map<String, String> settings, DestinationSetting<T> setting) {

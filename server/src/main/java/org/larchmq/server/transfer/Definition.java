@@ -1,11 +1,15 @@
 package org.larchmq.server.transfer;
 
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.message.Wildcards;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.jsonl.LineFields;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.operation.DeduplicationOperations;
 
 /** A line of a file that defines something instead of carrying a message; docs/operate/export-import.md specifies it. */
 @NullMarked
@@ -17,18 +21,30 @@ sealed interface Definition {
     /** @throws IllegalArgumentException naming the field that is wrong */
     static Definition parse(Map<String, Object> line) {
         return switch (String.valueOf(line.get(FIELD))) {
-            case "destination" ->
-                new Destination(new LineFields(line, List.of(FIELD, "destination")).address("destination"));
+            case "destination" -> Destination.parse(line);
             case "setting" -> Setting.parse(line);
             case "subscription" -> Subscription.parse(line);
-            default -> throw new IllegalArgumentException("'define' must be destination, setting or subscription");
+            case "deduplication" -> Ids.parse(line);
+            default -> throw new IllegalArgumentException("'define' must be destination, setting, subscription or deduplication");
         };
     }
 
-    record Destination(Address address) implements Definition {
+    /** @param isWildcard whether it is a pattern that retains messages without a subscription */
+    record Destination(Address address, boolean isWildcard) implements Definition {
+        private static Destination parse(Map<String, Object> line) {
+            var fields = new LineFields(line, List.of(FIELD, "destination", "wildcard"));
+            Address address = fields.address("destination");
+            boolean isWildcard = fields.flag("wildcard").orElse(false);
+            if (isWildcard && !(address.isTopic() && Wildcards.isPattern(address.name())))
+                throw new IllegalArgumentException("'wildcard' needs a topic pattern, such as topic://prices.>");
+            return new Destination(address, isWildcard);
+        }
+
         @Override
         public Map<String, Object> toLine() {
-            return Json.of(FIELD, "destination", "destination", address.toString());
+            var line = Json.of(FIELD, "destination", "destination", address.toString());
+            if (isWildcard) line.put("wildcard", true);
+            return line;
         }
     }
 
@@ -44,10 +60,34 @@ sealed interface Definition {
                     fields.flag("fallback").orElse(false));
         }
 
+        DestinationPattern destinationPattern() {
+            return DestinationPattern.parse(pattern.toString());
+        }
+
         @Override
         public Map<String, Object> toLine() {
             var line = Json.of(FIELD, "setting", "destination", pattern.toString(), "setting", name, "value", value);
             if (isFallback) line.put("fallback", true);
+            return line;
+        }
+    }
+
+    /** A part of a deduplication window; see {@code destination remember}. */
+    record Ids(Address address, int total, int from, String base64) implements Definition {
+        private static Ids parse(Map<String, Object> line) {
+            var fields = new LineFields(line, List.of(FIELD, "destination", "total", "from", "base64"));
+            int total = fields.number("total", Integer.MAX_VALUE, 0);
+            int from = fields.number("from", Integer.MAX_VALUE, 0);
+            byte[] hashes = fields.bytes("base64");
+            if (hashes.length == 0) throw new IllegalArgumentException("'base64' is empty");
+            DeduplicationOperations.checkPart(total, from, hashes.length);
+            return new Ids(fields.address("destination"), total, from, Base64.getEncoder().encodeToString(hashes));
+        }
+
+        @Override
+        public Map<String, Object> toLine() {
+            var line = Json.of(FIELD, "deduplication", "destination", address.toString());
+            line.putAll(Json.of("total", total, "from", from, "base64", base64));
             return line;
         }
     }

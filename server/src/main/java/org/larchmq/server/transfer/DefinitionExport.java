@@ -1,17 +1,23 @@
 package org.larchmq.server.transfer;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.Wildcards;
+import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.operation.DeduplicationOperations;
+import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.Definition.Setting;
 
@@ -38,12 +44,41 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
         settings.forEach(each -> (each.name().startsWith("limit.") ? after : before).add(each));
         for (Address address : destinations) {
             if (withRetention.contains(address)) before.addAll(otherRetention(client, address, settings));
-            // a pattern comes with its subscriptions
-            if (!isPattern(address)) before.add(new Definition.Destination(address));
-            for (Map<String, Object> row : PageCursor.durableSubscriptions(client, address))
+            List<Map<String, Object>> subscriptions = PageCursor.durableSubscriptions(client, address);
+            // a pattern comes with its subscriptions, but its retention outlives them
+            if (!isPattern(address) || (subscriptions.isEmpty() && withRetention.contains(address)))
+                before.add(new Definition.Destination(address, isPattern(address)));
+            for (Map<String, Object> row : subscriptions)
                 before.add(subscription(address, row));
         }
         return new DefinitionExport(before, after);
+    }
+
+    /**
+     * Returns the deduplication IDs of a destination, newest part first. Those of several shards become one window.
+     *
+     * @param shards empty if the cluster has one
+     */
+    static List<Definition> deduplicationIds(AdminClient client, Address address, List<?> shards) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (Object shard : shards.isEmpty() ? List.of("") : shards) {
+            Map<String, Object> arguments = Json.of("destination", address);
+            if (!"".equals(shard)) arguments.put(ShardFields.SHARD, shard);
+            do {
+                Map<String, Object> part = client.call("destination ids", arguments);
+                all.writeBytes(Base64.getDecoder().decode(text(part, "base64")));
+                arguments.put("from", ImportPass.number(part, "next"));
+            } while (ImportPass.number(arguments, "from") > 0);
+        }
+        byte[] hashes = all.toByteArray();
+        int total = hashes.length / Fingerprint.BYTES;
+        List<Definition> parts = new ArrayList<>();
+        for (int from = 0; from < total; from += DeduplicationOperations.PART_IDS) {
+            int end = Math.min(total, from + DeduplicationOperations.PART_IDS);
+            byte[] part = Arrays.copyOfRange(hashes, from * Fingerprint.BYTES, end * Fingerprint.BYTES);
+            parts.add(0, new Definition.Ids(address, total, from, Base64.getEncoder().encodeToString(part)));
+        }
+        return parts;
     }
 
     static List<Setting> runTimeSettings(AdminClient client) throws IOException {
@@ -55,7 +90,7 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
     }
 
     static boolean applies(Setting setting, Address address) {
-        return DestinationPattern.parse(setting.pattern().toString()).matches(address.isTopic(), address.name());
+        return setting.destinationPattern().matches(address.isTopic(), address.name());
     }
 
     /** Retention from the configuration file or a protocol's default, without which the history could not be imported. */
@@ -73,7 +108,7 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
                 .toList();
     }
 
-    private static boolean isPattern(Address address) {
+    static boolean isPattern(Address address) {
         return address.isTopic() && Wildcards.isPattern(address.name());
     }
 

@@ -2,13 +2,19 @@ package org.larchmq.server.transfer;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
@@ -25,14 +31,17 @@ import org.larchmq.server.transfer.Definition.Subscription;
 @NullMarked
 final class DefinitionImport {
     private final AdminClient client;
+    private final ExistingData existingData;
     private final boolean isDryRun;
     private final Consumer<String> warnings;
     private final Map<List<String>, Subscription> subscriptionsById = new HashMap<>();
     private final Map<List<Object>, List<Subscription>> subscriptionsByTopicAndName = new HashMap<>();
     private final List<Setting> addedSettings = new ArrayList<>();
+    private final Set<Address> withoutIds = new HashSet<>();
     private @Nullable Map<List<Object>, String> runTimeValues;
 
-    DefinitionImport(AdminClient client, boolean isDryRun, Consumer<String> warnings) {
+    DefinitionImport(AdminClient client, ExistingData existingData, boolean isDryRun, Consumer<String> warnings) {
+        this.existingData = existingData;
         this.client = client;
         this.isDryRun = isDryRun;
         this.warnings = warnings;
@@ -52,8 +61,30 @@ final class DefinitionImport {
     /** @throws IllegalArgumentException or an {@code AdminException} if it is invalid */
     void add(Definition definition) throws IOException {
         if (definition instanceof Setting setting) set(setting);
+        else if (definition instanceof Definition.Ids ids) remember(ids);
         else if (definition instanceof Subscription subscription) subscribe(subscription);
+        else if (definition instanceof Definition.Destination named && named.isWildcard()) createPattern(named.address());
         else create(((Definition.Destination) definition).address());
+    }
+
+    private void remember(Definition.Ids ids) throws IOException {
+        create(ids.address());
+        if (isDryRun) return;
+        Map<String, Object> arguments = ids.toLine();
+        arguments.remove(Definition.FIELD);
+        long added = ImportPass.number(client.call("destination remember", arguments), "count");
+        if (added < Base64.getDecoder().decode(ids.base64()).length / Fingerprint.BYTES
+                && withoutIds.add(ids.address())) {
+            warnings.accept("Left out deduplication IDs of " + ids.address()
+                    + ", whose window is in use or too small; a resend with one of them may be stored again");
+        }
+    }
+
+    /** Only a durable subscription creates a pattern and starts its retention, which then outlives it. */
+    private void createPattern(Address pattern) throws IOException {
+        String name = "import-" + UUID.randomUUID();
+        client.call("subscription create", Json.of("topic", pattern.toString(), "name", name, "dryRun", isDryRun));
+        if (!isDryRun) client.call("subscription delete", Map.of("name", name));
     }
 
     private void create(Address address) throws IOException {
@@ -92,6 +123,21 @@ final class DefinitionImport {
                     + value + ", which 'larchmq destination set' would apply");
         }
         if (existing != null || (wanted.isFallback() && hasValue(wanted.pattern(), setting))) return;
+        Optional<Address> endangered = existingData.endangeredBy(wanted, addedSettings);
+        if (endangered.isPresent()) {
+            warnings.accept("Left out " + wanted.name() + "=" + value + " of " + wanted.pattern()
+                    + ", which could delete data of " + endangered.get() + "; 'larchmq destination set' would apply it");
+            return;
+        }
+        if (runTimeValues().size() >= SettingChanges.MOST) {
+            throw new IllegalArgumentException("a broker takes " + SettingChanges.MOST
+                    + " run-time settings; start it with the configuration file of the exported broker");
+        }
+        if (wanted.isFallback() && addedSettings.stream().noneMatch(Setting::isFallback)) {
+            warnings.accept("No rule gives " + wanted.pattern() + " its " + wanted.name() + "=" + value
+                    + ". Such values become run-time settings, which override the configuration file; if you add the"
+                    + " rules later, remove them with 'larchmq destination unset'");
+        }
         if (!isDryRun || !dependsOnAddedSetting(wanted)) {
             var arguments = Json.of("destination", wanted.pattern().toString(), "setting", wanted.name());
             arguments.putAll(Json.of("value", value, "dryRun", isDryRun));

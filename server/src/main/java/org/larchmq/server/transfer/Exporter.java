@@ -6,8 +6,9 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.LineParser;
 import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.MergedSources.Copy;
@@ -31,6 +35,7 @@ public final class Exporter {
     private final Map<String, Object> filter;
     private final OutputStream out;
     private final Consumer<String> skipped;
+    private boolean isOfRelease03;
     private long messages;
     private long definitions;
 
@@ -42,13 +47,21 @@ public final class Exporter {
         this.skipped = skipped;
     }
 
-    /** A message counts once, however many subscriptions have it. */
+    /** The message lines, of which a message has one for each subscription in which it is pending. */
     public long messages() {
         return messages;
     }
 
     public long definitions() {
         return definitions;
+    }
+
+    /** Whether the broker has subscriptions, run-time settings or retention, which message lines do not describe. */
+    public boolean hasMoreToCopy() throws IOException {
+        for (String list : List.of("subscription list", "destination settings", "destination retention")) {
+            if (new PageCursor(client, list, Map.of()).next() != null) return true;
+        }
+        return false;
     }
 
     /** Exports one subscription, or the retained messages of a destination. */
@@ -60,22 +73,72 @@ public final class Exporter {
      * Exports destinations with their pending and delayed messages.
      *
      * @param named       empty for all
-     * @param withHistory whether to include the consumed messages that retention keeps
+     * @param isComplete  whether to include the consumed messages that retention keeps, store times and deduplication IDs
      */
-    public void exportDestinations(List<Address> named, boolean withDefinitions, boolean withHistory)
+    public void exportDestinations(List<Address> named, boolean withDefinitions, boolean isComplete)
             throws IOException {
         List<Address> addresses = named.isEmpty() ? PageCursor.destinations(client) : named;
-        Set<Address> withRetention = new HashSet<>();
-        if (withDefinitions || withHistory) {
+        Map<Address, Object> retainedSince = new HashMap<>();
+        if (withDefinitions || isComplete) {
             for (Map<String, Object> row : new PageCursor(client, "destination retention", Map.of()).remaining())
-                withRetention.add(Address.parse(String.valueOf(row.get("destination"))));
+                retainedSince.put(Address.parse(String.valueOf(row.get("destination"))), row.get("since"));
         }
         DefinitionExport defined = withDefinitions
-                ? DefinitionExport.read(client, addresses, named.isEmpty(), withRetention)
+                ? DefinitionExport.read(client, addresses, named.isEmpty(), retainedSince.keySet())
                 : new DefinitionExport(List.of(), List.of());
         write(defined.beforeMessages());
-        for (Address address : addresses) exportDestination(address, withHistory && withRetention.contains(address));
+        if (isComplete) exportCompletely(addresses, named.isEmpty(), retainedSince);
+        else for (Address address : addresses) exportDestination(address, false, null);
         write(defined.afterMessages());
+    }
+
+    /** Dead-letter and expiry queues come last, so that a message that moves there meanwhile is not missed. */
+    private void exportCompletely(List<Address> addresses, boolean isWholeBroker, Map<Address, Object> retainedSince)
+            throws IOException {
+        isOfRelease03 = !addresses.isEmpty() && !readsExpired(addresses.get(0));
+        if (isOfRelease03) skipped.accept("Skipped the deduplication IDs, which a broker of release 0.3 cannot export");
+        Set<Address> last = deadLetterQueues();
+        for (Address address : addresses) {
+            if (!last.contains(address)) exportCompletely(address, retainedSince.get(address));
+        }
+        last.retainAll(addresses);
+        if (isWholeBroker) {
+            Set<Address> createdMeanwhile = deadLetterQueues();
+            addresses.forEach(createdMeanwhile::remove);
+            last.addAll(createdMeanwhile);
+        }
+        for (Address address : last) exportCompletely(address, retainedSince.get(address));
+    }
+
+    /** Deduplication IDs are read before their messages and written after them: an ID without its message would drop a resend. */
+    private void exportCompletely(Address address, @Nullable Object retainedSince) throws IOException {
+        List<Definition> ids = selectsAll() && !isOfRelease03 && !DefinitionExport.isPattern(address)
+                ? DefinitionExport.deduplicationIds(client, address, shards(address))
+                : List.of();
+        exportDestination(address, true, retainedSince);
+        write(ids);
+    }
+
+    private boolean selectsAll() {
+        return "".equals(filter.getOrDefault("selector", ""));
+    }
+
+    private Set<Address> deadLetterQueues() throws IOException {
+        Set<Address> found = new LinkedHashSet<>();
+        for (Map<String, Object> row : new PageCursor(client, "destination list", Map.of()).remaining()) {
+            if (Boolean.TRUE.equals(row.get("forDeadLetters"))) found.add(Address.parse(String.valueOf(row.get("destination"))));
+        }
+        return found;
+    }
+
+    private boolean readsExpired(Address address) throws IOException {
+        try {
+            client.call("message read", Json.of("queue", address, "delayed", true, "expired", true, "limit", 1));
+            return true;
+        } catch (AdminException e) {
+            if (e.error() != AdminError.BAD_REQUEST) throw e;
+            return false;
+        }
     }
 
     private void write(List<Definition> all) throws IOException {
@@ -83,24 +146,32 @@ public final class Exporter {
         definitions += all.size();
     }
 
-    /** Delayed messages are written last but read first, so that one that becomes due meanwhile is not missed. */
-    private void exportDestination(Address address, boolean withHistory) throws IOException {
+    /**
+     * Delayed messages are written last but read first, so that one that becomes due meanwhile is not missed.
+     *
+     * @param retainedSince the start of the retained range; null to leave out retention
+     */
+    private void exportDestination(Address address, boolean isComplete, @Nullable Object retainedSince)
+            throws IOException {
         List<Map<String, Object>> sources = new ArrayList<>(PageCursor.backlogs(client, address));
-        if (withHistory) sources.add(Map.of("queue", address, "retained", true));
+        if (retainedSince != null) sources.add(Map.of("queue", address, "retained", true));
         try (FileChannel spool = Spool.open()) {
             OutputStream delayed = new BufferedOutputStream(Channels.newOutputStream(spool));
             write(Map.of("queue", address, "delayed", true), delayed);
             delayed.flush();
-            writeMerged(address, sources, withHistory);
+            writeMerged(address, sources, isComplete, retainedSince);
             Channels.newInputStream(spool.position(0)).transferTo(out);
         }
     }
 
     /** Writes the lines of a message's subscriptions one after the other, so that an import can store it once. */
-    private void writeMerged(Address address, List<Map<String, Object>> sources, boolean withHistory)
+    private void writeMerged(
+            Address address, List<Map<String, Object>> sources, boolean isComplete, @Nullable Object retainedSince)
             throws IOException {
+        Map<String, Object> selection = new HashMap<>(filter);
+        if (isComplete && !isOfRelease03) selection.put("expired", true);
         List<MessageCursor> cursors = sources.stream()
-                .map(source -> new MessageCursor(client, source, filter, true, skipped)
+                .map(source -> new MessageCursor(client, source, selection, true, skipped)
                         .withPagesOf(Math.max(1, BUFFERED_MESSAGES / sources.size())))
                 .toList();
         MergedSources merged = new MergedSources(cursors, sources.size() > 1 ? shards(address) : List.of());
@@ -115,12 +186,17 @@ public final class Exporter {
             }
             if (message == null) continue;
             Map<String, Object> state = Json.of();
+            boolean isRetained = Boolean.TRUE.equals(message.state().get("retained"));
             if (backlogs.isEmpty()) state.put("consumed", true);
-            else if (withHistory)
-                state.put("retained", Boolean.TRUE.equals(message.state().get("retained")));
+            else if (retainedSince != null) state.put("retained", isRetained);
+            Object time = message.state().get("time");
+            if (isComplete && time != null && Boolean.TRUE.equals(message.fields().get("persistent")))
+                state.put("storedAt", time);
+            // a selection does not cover the range
+            if (retainedSince != null && selectsAll()) state.put("retainedSince", retainedSince);
             if (backlogs.isEmpty()) backlogs.add(Map.of("queue", address));
             for (Map<String, Object> backlog : backlogs) Json.writeLine(line(backlog, state, message), out);
-            messages++;
+            messages += backlogs.size();
         }
     }
 
@@ -149,17 +225,24 @@ public final class Exporter {
         line.putAll(state);
         line.putAll(message.fields());
         if (message.state().containsKey("trail")) line.put("trail", trail(message));
+        else if (hasUnappliedSchedule(message)) line.putIfAbsent("deliveryTime", 0);
         return line;
+    }
+
+    /** Whether an import would act on a scheduling property that has not delayed the message here. */
+    private static boolean hasUnappliedSchedule(Item message) {
+        return !message.fields().containsKey("deliveryTime")
+                && LineParser.asksForLaterDelivery(Json.object(message.fields().get("properties")));
     }
 
     private static Map<String, Object> trail(Item message) {
         Map<String, Object> trail =
                 new LinkedHashMap<>(Json.object(message.state().get("trail")));
         trail.remove("rootCause"); // derived from the cause, so it is not part of the file format
-        boolean isOfRelease03 = !message.stored().containsKey("loggedBefore");
+        boolean lacksClientIds = !message.stored().containsKey("loggedBefore");
         if (message.stored().get("deadLetteredBy") instanceof Map<?, ?> subscription)
             trail.putAll(Json.of("subscription", subscription.get("name"), "clientId", subscription.get("client")));
-        else if (!isOfRelease03 && !"".equals(trail.get("subscription"))) trail.put("orphaned", true);
+        else if (!lacksClientIds && !"".equals(trail.get("subscription"))) trail.put("orphaned", true);
         return trail;
     }
 }

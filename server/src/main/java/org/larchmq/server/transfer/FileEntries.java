@@ -34,6 +34,7 @@ final class FileEntries implements LineFile.Visitor {
     private final Map<IdBlock, Long> seen = new HashMap<>();
 
     private @Nullable Map<String, Object> open;
+    private long lastNumber;
     private long openNumber;
     private int recipientChars;
 
@@ -58,10 +59,13 @@ final class FileEntries implements LineFile.Visitor {
         FileEntries entries = new FileEntries(firstLine, maxMessageBytes, handler);
         file.forEach(progress, entries);
         entries.closeMessage();
+        if (firstLine > entries.lastNumber + 1)
+            handler.invalid(entries.lastNumber, "--from-line " + firstLine + " is beyond the end of the file");
     }
 
     @Override
     public void visit(long number, byte[] bytes) throws IOException {
+        lastNumber = number;
         Map<String, Object> line;
         try {
             line = LineParser.readObject(bytes);
@@ -86,6 +90,7 @@ final class FileEntries implements LineFile.Visitor {
 
     @Override
     public void tooLong(long number, long minBytes) throws IOException {
+        lastNumber = number;
         String line = "a line of at least " + Words.size(minBytes);
         invalid(
                 number,

@@ -1,7 +1,10 @@
 package org.larchmq.server.transfer;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -13,13 +16,16 @@ import org.larchmq.server.process.AdminClient;
 @NullMarked
 public final class FileImport {
     private final AdminClient client;
+    private final ExistingData existing;
     private final LineFile file;
     private final @Nullable Address target;
+    private final Set<String> warnings = new HashSet<>();
     private final long firstLine;
     private final IntConsumer progress;
     private final long maxMessageBytes;
 
     /**
+     * @param messages           counted once for each subscription that they name, like the lines of an export
      * @param expired            messages whose expiration has passed
      * @param withoutReceiver    messages that no subscription selects and no retention keeps
      * @param withoutOrigin      dead letters whose subscription is missing or ambiguous
@@ -42,6 +48,7 @@ public final class FileImport {
     public FileImport(AdminClient client, LineFile file, @Nullable Address target, long firstLine, IntConsumer progress)
             throws IOException {
         this.client = client;
+        this.existing = new ExistingData(client);
         this.file = file;
         this.target = target;
         this.firstLine = firstLine;
@@ -57,7 +64,7 @@ public final class FileImport {
      * @param notices        receives warnings, and the first few errors with their line numbers
      */
     public Validation validate(boolean checksCapacity, Consumer<String> notices) throws IOException {
-        ImportCheck check = new ImportCheck(client, target, maxMessageBytes, checksCapacity, notices);
+        ImportCheck check = new ImportCheck(client, existing, target, maxMessageBytes, checksCapacity, once(notices));
         Summary found = read(check);
         check.firstErrors().forEach((number, reason) -> notices.accept("line " + number + ": " + reason));
         // the broker has counted without the file's subscriptions and retention
@@ -70,10 +77,19 @@ public final class FileImport {
     /**
      * Returns what the broker has confirmed.
      *
+     * @param isStopRequested is asked before each request
+     * @param notices         receives the warnings that the check has not given
      * @throws IOException naming the line from which to resume
      */
-    public Summary run() throws IOException {
-        return read(new ImportRun(client, target));
+    public Summary run(BooleanSupplier isStopRequested, Consumer<String> notices) throws IOException {
+        return read(new ImportRun(client, existing, target, isStopRequested, once(notices)));
+    }
+
+    /** Both passes find most warnings. */
+    private Consumer<String> once(Consumer<String> notices) {
+        return warning -> {
+            if (warnings.add(warning)) notices.accept(warning);
+        };
     }
 
     private Summary read(ImportPass pass) throws IOException {

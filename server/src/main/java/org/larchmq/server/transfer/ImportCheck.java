@@ -2,6 +2,7 @@ package org.larchmq.server.transfer;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,10 +30,13 @@ final class ImportCheck extends ImportPass {
     private final DefinitionImport definitions;
     private final @Nullable CapacityForecast capacity;
     private final NavigableMap<Long, String> firstErrors = new TreeMap<>();
+    private final Map<List<Object>, Boolean> isAcceptedByRecipient = new HashMap<>();
     private long invalid;
+    private long repeatedErrors;
 
     ImportCheck(
             AdminClient client,
+            ExistingData existing,
             @Nullable Address target,
             long maxMessageBytes,
             boolean checksCapacity,
@@ -41,7 +45,7 @@ final class ImportCheck extends ImportPass {
         super(target);
         this.client = client;
         this.maxMessageBytes = maxMessageBytes;
-        this.definitions = new DefinitionImport(client, true, warnings);
+        this.definitions = new DefinitionImport(client, existing, true, warnings);
         this.capacity = checksCapacity ? new CapacityForecast(client, definitions) : null;
     }
 
@@ -51,7 +55,7 @@ final class ImportCheck extends ImportPass {
     }
 
     long invalidLines() {
-        return invalid;
+        return invalid + repeatedErrors;
     }
 
     /** Each rejection costs a request, so the broker is no longer asked once there are enough errors to report. */
@@ -70,10 +74,13 @@ final class ImportCheck extends ImportPass {
     void define(long number, Map<String, Object> line) throws IOException {
         try {
             Definition definition = Definition.parse(line);
+            if (definition instanceof Definition.Subscription subscription
+                    && subscription.selector().length() > BATCH_BYTES / 8)
+                throw new IllegalArgumentException("the selector is longer than 32 KiB");
             definitions.add(definition);
             if (capacity == null) return;
             if (definition instanceof Definition.Destination created) capacity.create(created.address());
-            if (definition instanceof Definition.Subscription created) capacity.create(created.topic());
+            if (definition instanceof Definition.Subscription created) capacity.subscribe(created);
         } catch (IllegalArgumentException e) {
             invalid(number, String.valueOf(e.getMessage()));
         } catch (AdminException e) {
@@ -98,6 +105,7 @@ final class ImportCheck extends ImportPass {
                 throw new IllegalArgumentException(
                         "headers and properties exceed " + Units.size(BATCH_BYTES) + " of JSON");
             leaveOutDefinedSubscriptions(message, fields);
+            if (!acceptsRecipients(number, message, fields)) return;
             head = pending(number, fields, message);
             if (capacity != null) capacity.add(message);
         } catch (IllegalArgumentException e) {
@@ -107,13 +115,41 @@ final class ImportCheck extends ImportPass {
         if (!hasStoppedAsking()) add(head);
     }
 
+    /** Asks the broker about each subscription once, so that the lines for a missing one do not hide the other errors. */
+    private boolean acceptsRecipients(long number, ImportedMessage message, Map<String, Object> fields)
+            throws IOException {
+        Address topic = new Address(true, message.name());
+        List<String> rejections = new ArrayList<>();
+        boolean isAccepted = true;
+        for (SubscriptionRef named : message.subscriptions()) {
+            if (definitions.defines(topic, named)) continue;
+            List<Object> recipient = List.of(topic, named);
+            if (!isAcceptedByRecipient.containsKey(recipient) && !hasStoppedAsking()) {
+                Map<String, Object> probe = new HashMap<>(fields);
+                probe.keySet().removeAll(List.of("subscription", "clientId"));
+                probe.put("subscriptions", List.of(toJson(named)));
+                Object rejection = client.call(OPERATION, Map.of("lines", Json.text(probe), "dryRun", true))
+                        .get("rejection");
+                isAcceptedByRecipient.put(recipient, "".equals(rejection));
+                if (!"".equals(rejection)) rejections.add(String.valueOf(rejection));
+            }
+            isAccepted &= isAcceptedByRecipient.getOrDefault(recipient, true);
+        }
+        if (!rejections.isEmpty()) invalid(number, String.join("; and ", rejections));
+        else if (!isAccepted) repeatedErrors++;
+        return isAccepted;
+    }
+
+    private static Map<String, Object> toJson(SubscriptionRef named) {
+        Map<String, Object> json = Json.of("subscription", named.name());
+        named.clientId().ifPresent(id -> json.put("clientId", id));
+        return json;
+    }
+
     private void leaveOutDefinedSubscriptions(ImportedMessage message, Map<String, Object> fields) {
         List<Map<String, Object>> others = new ArrayList<>();
         for (SubscriptionRef named : message.subscriptions()) {
-            if (definitions.defines(new Address(true, message.name()), named)) continue;
-            Map<String, Object> other = Json.of("subscription", named.name());
-            named.clientId().ifPresent(id -> other.put("clientId", id));
-            others.add(other);
+            if (!definitions.defines(new Address(true, message.name()), named)) others.add(toJson(named));
         }
         if (others.size() == message.subscriptions().size()) return;
         fields.keySet().removeAll(List.of("subscription", "clientId", "subscriptions"));

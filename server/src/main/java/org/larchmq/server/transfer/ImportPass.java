@@ -35,8 +35,11 @@ abstract class ImportPass implements FileEntries.Handler {
     private long definitions;
     private long skippedDefinitions;
 
-    /** @param json ends with a line feed */
-    record Pending(long number, String json, boolean isExpired) {}
+    /**
+     * @param json   ends with a line feed
+     * @param copies the number of subscriptions that it names, or 1
+     */
+    record Pending(long number, String json, int copies, boolean isExpired) {}
 
     /** @param target replaces the destination and subscriptions of every message */
     ImportPass(@Nullable Address target) {
@@ -55,7 +58,7 @@ abstract class ImportPass implements FileEntries.Handler {
         if (line.get(Definition.FIELD) == null) {
             if (target != null) {
                 line.put("destination", target.toString());
-                line.keySet().removeAll(List.of("subscription", "clientId", "subscriptions"));
+                line.keySet().removeAll(List.of("subscription", "clientId", "subscriptions", "storedAt", "retainedSince"));
             }
             message(number, line);
         } else if (target == null) {
@@ -79,7 +82,8 @@ abstract class ImportPass implements FileEntries.Handler {
         long expiration = trail != null && trail.outlivesExpiration()
                 ? 0
                 : message.content().expirationMillis();
-        return new Pending(number, json.toString(UTF_8), expiration != 0 && expiration <= System.currentTimeMillis());
+        boolean isExpired = expiration != 0 && expiration <= System.currentTimeMillis();
+        return new Pending(number, json.toString(UTF_8), Math.max(1, message.subscriptions().size()), isExpired);
     }
 
     static int sizeBytes(Pending line) {
@@ -104,8 +108,8 @@ abstract class ImportPass implements FileEntries.Handler {
             Map<String, Object> result = send(batch, arguments);
             List<Pending> accepted = batch.subList(0, (int) number(result, "imported"));
             boolean isRejected = accepted.isEmpty() || !"".equals(result.get("rejection"));
-            messages += accepted.size();
-            expired += accepted.stream().filter(Pending::isExpired).count();
+            messages += accepted.stream().mapToLong(Pending::copies).sum();
+            expired += accepted.stream().filter(Pending::isExpired).mapToLong(Pending::copies).sum();
             withoutReceiver += number(result, "withoutReceiver");
             withoutOrigin += number(result, "withoutOrigin");
             duplicates += number(result, "duplicates");

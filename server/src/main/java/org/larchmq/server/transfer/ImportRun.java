@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.ImportedMessage;
@@ -24,11 +26,18 @@ import org.larchmq.wire.Protocol;
 final class ImportRun extends ImportPass {
     private final AdminClient client;
     private final DefinitionImport definitions;
+    private final BooleanSupplier isStopRequested;
 
-    ImportRun(AdminClient client, @Nullable Address target) {
+    ImportRun(
+            AdminClient client,
+            ExistingData existing,
+            @Nullable Address target,
+            BooleanSupplier isStopRequested,
+            Consumer<String> warnings) {
         super(target);
+        this.isStopRequested = isStopRequested;
         this.client = client;
-        this.definitions = new DefinitionImport(client, false, reportedByTheCheck -> {});
+        this.definitions = new DefinitionImport(client, existing, false, warnings);
     }
 
     @Override
@@ -38,6 +47,7 @@ final class ImportRun extends ImportPass {
 
     @Override
     void define(long number, Map<String, Object> line) throws IOException {
+        stopIfRequested(number);
         try {
             definitions.add(Definition.parse(line));
         } catch (IOException | AdminException e) {
@@ -87,11 +97,16 @@ final class ImportRun extends ImportPass {
 
     /** Never retries, since a batch without an answer may have been stored. */
     private Map<String, Object> call(Map<String, Object> arguments, long line, String inDoubt) throws IOException {
+        stopIfRequested(line);
         try {
             return client.call(OPERATION, arguments);
         } catch (IOException | AdminException e) {
             throw new IOException(e.getMessage() + ". " + inDoubt + resumeAt(line), e);
         }
+    }
+
+    private void stopIfRequested(long line) throws IOException {
+        if (isStopRequested.getAsBoolean()) throw new IOException("the import was interrupted. " + resumeAt(line));
     }
 
     private String resumeAt(long line) {

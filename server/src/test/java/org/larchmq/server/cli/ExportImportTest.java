@@ -78,14 +78,14 @@ class ExportImportTest {
     @Test
     void consumersOfAnotherClusterSeeTheSameMessages() throws Exception {
         int count = sendEveryKind();
-        Path file = export(broker);
+        Path file = export(broker, "--complete");
 
         try (var leader = AdministeredBroker.leader(directory.resolve("leader"));
                 var follower = leader.follower(directory.resolve("follower"))) {
             assertThat(ok(follower.larchmq("import", file.toString())))
                     .contains("Imported " + (count + 2) + " messages");
 
-            assertThat(export(follower)).hasSameBinaryContentAs(file);
+            assertThat(export(follower, "--complete")).hasSameBinaryContentAs(file);
             assertThat(due(leader)).hasSize(2).isEqualTo(due(broker));
             assertThat(receive(leader, count)).isEqualTo(receive(broker, count));
             assertThat(Files.readAllLines(export(leader, "--selector=JMS_LARCH_TAG = 'later'")))
@@ -103,14 +103,14 @@ class ExportImportTest {
             shop.subscribe("prices.eur", "second");
             shop.giveUp("payments", 2, "no funds");
         }
-        Path file = export(broker, "--no-definitions");
+        Path file = export(broker);
 
         try (var target = new AdministeredBroker(directory.resolve("target")).start();
                 Shop shop = new Shop(target.port())) {
             assertThat(target.larchmq("import", file.toString()).err()).contains("line 3: ", "nothing was imported");
             assertThat(target.items("destination list")).isEmpty();
 
-            ok(target.larchmq("import", export(broker).toString()));
+            ok(target.larchmq("import", export(broker, "--complete").toString()));
 
             JMSConsumer all = shop.context.createSharedDurableConsumer(shop.context.createTopic("prices.>"), "all");
             assertThat(target.items("subscription list"))

@@ -3,6 +3,7 @@ package org.larchmq.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -11,10 +12,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.jms.LarchConnectionFactory;
 import org.larchmq.server.AdministeredBroker;
 import org.larchmq.server.AdministeredBroker.Ran;
+import org.larchmq.server.json.Json;
+import org.larchmq.server.transfer.FileImport;
+import org.larchmq.server.transfer.LineFile;
 
 /** Files that were not written by this release's full export, which {@code RoundTripTest} covers. Each test has its own names. */
 class ImportIdentityTest {
@@ -34,7 +42,7 @@ class ImportIdentityTest {
 
     @BeforeAll
     static void start() throws Exception {
-        broker = new AdministeredBroker(directory.resolve("data"), "schedule.max=5", "limits.maxDestinations=50")
+        broker = new AdministeredBroker(directory.resolve("data"), "schedule.max=5", "limits.maxDestinations=70")
                 .start();
     }
 
@@ -182,7 +190,7 @@ class ImportIdentityTest {
         String many = String.join(
                 "\n",
                 Stream.generate(() -> "{'destination':'" + UUID.randomUUID() + "'}")
-                        .limit(50)
+                        .limit(70)
                         .toList());
 
         Map.of(
@@ -218,6 +226,210 @@ class ImportIdentityTest {
         ok("import", file(gzip(line.getBytes(UTF_16))));
 
         assertThat(bodies("zipped")).containsExactly("ä", "ä", "ä");
+    }
+
+    @Test
+    void anExportWithoutOptionsHasOnlyTheLinesAndCountsOfRelease03() throws Exception {
+        try (var source = new AdministeredBroker(directory.resolve("plain")).start()) {
+            source.call("destination set", "destination", "topic://t", "setting", "retention.time", "value", "1d");
+            for (String name : List.of("x", "y")) source.call("subscription create", "topic", "t", "name", name);
+            source.larchmq("import", file("{'destination':'topic://t','consumed':true}", "{'destination':'topic://t'}"));
+            Path plain = directory.resolve("plain.jsonl");
+
+            assertThat(source.larchmq("export", "--file=" + plain).err())
+                    .contains("--complete")
+                    .endsWith("Exported 2 messages" + System.lineSeparator());
+
+            assertThat(Files.readAllLines(plain))
+                    .map(line -> String.join(" ", Json.readObject(line.getBytes(UTF_8)).keySet()))
+                    .hasSize(2)
+                    .containsOnly(
+                            "destination subscription clientId id timestamp priority persistent properties bodyType body");
+            assertThat(source.larchmq("import", plain.toString()).out()).contains("Imported 2 messages");
+            assertThat(refused("import", plain.toString())).contains("export --complete");
+        }
+    }
+
+    @Test
+    void eachMissingSubscriptionIsReportedOnce() {
+        String line = "{'destination':'topic://absent','subscription':'%s'}\n";
+
+        assertThat(refused("import", file(line.formatted("one").repeat(50), line.formatted("two")))
+                        .lines())
+                .hasSize(3)
+                .anyMatch(each -> each.startsWith("line 52: ") && each.contains("'two'"))
+                .anyMatch(each -> each.contains("found 51 invalid lines"));
+    }
+
+    @Test
+    void aCompleteCopyKeepsStoreTimesAndRetainedRanges() throws Exception {
+        Instant since = Instant.now().minus(3, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
+        Instant second = since.plus(1, ChronoUnit.DAYS);
+        String line = "{'destination':'%s','consumed':%s,'storedAt':'%s','retainedSince':'" + since + "','body':'%s'}";
+        Path export = directory.resolve("history.jsonl.gz");
+        try (var source = new AdministeredBroker(directory.resolve("history")).start()) {
+            for (String name : List.of("events", "topic://gone.>"))
+                source.call("destination set", "destination", name, "setting", "retention.time", "value", "7d");
+            source.call("subscription create", "topic", "gone.>", "name", "gone");
+            source.call("subscription delete", "name", "gone");
+            source.larchmq(
+                    "import",
+                    file(
+                            line.formatted("events", true, since.plusSeconds(1), "first"),
+                            line.formatted("events", true, second, "second"),
+                            line.formatted("events", false, second.plusSeconds(1), "third"),
+                            line.formatted("topic://gone.>", true, second, "orphan")));
+            source.larchmq("export", "--complete", "--file=" + export);
+        }
+        assertThat(Files.readAllBytes(export)).startsWith(0x1f, 0x8b);
+
+        try (JMSContext context = new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port()).createContext();
+                JMSConsumer waiting = context.createConsumer(context.createQueue("events"))) {
+            ok("import", export.toString());
+            assertThat(waiting.receiveBody(String.class, 60_000)).isEqualTo("third");
+        }
+
+        assertThat(broker.items("destination retention", "destination", "events").get(0))
+                .containsEntry("since", since.toString())
+                .containsEntry("truncated", false);
+        ok("seek", "events", "--to=" + second, "--yes");
+        assertThat(bodies("events")).containsExactly("second", "third");
+        assertThat(bodies("topic://gone.>", "retained", true)).containsExactly("orphan");
+        assertThat(broker.items("subscription list", "destination", "topic://gone.>")).isEmpty();
+    }
+
+    @Test
+    void anImportedSettingDeletesNoExistingData() throws Exception {
+        ok("destination", "set", "books.>", "retention.time", "30d");
+        ok("import", file("{'destination':'books.old','consumed':true,'body':'history'}"));
+        String setting = "{'define':'setting','destination':'%s','setting':'%s','value':'%s'}";
+
+        Ran ran = broker.larchmq(
+                "import",
+                file(
+                        setting.formatted("books.old", "retention.time", "none"),
+                        setting.formatted("books.*", "retention.size", "1B"),
+                        setting.formatted("books.new", "retention.time", "1h")));
+
+        assertThat(ran.err().lines()).hasSize(2).allMatch(each -> each.contains("delete data of queue://books.old"));
+        assertThat(bodies("books.old", "retained", true)).containsExactly("history");
+        assertThat(broker.items("destination settings"))
+                .map(each -> each.get("origin"))
+                .contains("queue://books.new")
+                .doesNotContain("queue://books.old", "queue://books.*");
+    }
+
+    @Test
+    void aRuleThatBecomesARunTimeSettingIsAnnounced() {
+        String file = file(
+                "{'define':'setting','destination':'ruled','setting':'retention.time','value':'7d','fallback':true}");
+
+        assertThat(broker.larchmq("import", file).err()).contains("queue://ruled", "override the configuration file");
+        assertThat(broker.larchmq("import", file).err()).isEmpty();
+    }
+
+    @Test
+    void aSchedulingPropertyAppliesUnlessTheLineIsACopy() throws Exception {
+        String line = "{'destination':'%s','id':'ID:9-%d','properties':{'JMS_LARCH_DELIVER_AT':'2099-01-01T00:00Z'}%s}";
+        ok("subscription", "create", "timed", "timed");
+        assertThat(refused("import", file(line.formatted("topic://timed", 1, ",'subscription':'timed'"))))
+                .contains("'deliveryTime'");
+
+        ok("import", file(line.formatted("timed", 2, ""), line.formatted("timed", 3, ",'deliveryTime':0")));
+        Path export = directory.resolve("timed.jsonl");
+        ok("export", "timed", "--file=" + export);
+        ok("import", export.toString(), "--to=timed.copy");
+
+        for (String queue : List.of("timed", "timed.copy")) {
+            assertThat(broker.items("message browse", "queue", queue))
+                    .map(each -> each.get("id"))
+                    .containsExactly("ID:9-3");
+            assertThat(broker.items("schedule list", "destination", queue)).hasSize(1);
+            for (var each : broker.items("schedule list", "destination", queue))
+                broker.call("schedule cancel", "id", each.get("id"));
+        }
+    }
+
+    @Test
+    void aDryRunCountsWhatADestinationAlreadyHolds() throws Exception {
+        String kibibyte = "{'destination':'heavy','body':'" + "x".repeat(1024) + "'}\n";
+        ok("destination", "set", "heavy", "limit.bytes", "4KiB");
+        ok("import", file(kibibyte.repeat(3)));
+        ok("destination", "set", "aged", "limit.age", "1h");
+        ok("destination", "set", "topic://wide.>", "limit.messages", "2");
+        ok("subscription", "create", "wide.>", "wide");
+        ok("destination", "set", "topic://pair", "limit.messages", "2");
+        for (String name : List.of("left", "right")) ok("subscription", "create", "pair", name);
+        String named = "{'destination':'topic://pair','subscription':'%s'}\n";
+
+        Map.of(
+                        kibibyte.repeat(2),
+                        "line 2",
+                        "{'destination':'topic://wide.a'}\n".repeat(2) + "{'destination':'topic://wide.b'}",
+                        "line 3",
+                        named.formatted("left").repeat(2) + named.formatted("right"),
+                        "line 3")
+                .forEach((lines, stop) -> {
+                    assertThat(refused("import", file(lines), "--dry-run")).startsWith(stop + ": ");
+                    assertThat(broker.larchmq("import", file(lines)).err()).contains(stop + " was rejected");
+                });
+        assertThat(refused("import", file("{'destination':'aged','storedAt':'2020-01-01T00:00Z'}\n".repeat(2)), "--dry-run"))
+                .contains("line 2: queue://aged would exceed limit.age");
+    }
+
+    @Test
+    void timesInSecondsAndAResumptionBeyondTheEndAreRefused() {
+        assertThat(refused("import", file("{'destination':'plain','deliveryTime':1900000000}")))
+                .contains("'deliveryTime' looks like seconds");
+        assertThat(refused("import", file("{'destination':'plain'}"), "--from-line=3"))
+                .contains("--from-line 3 is beyond the end");
+    }
+
+    @Test
+    void aStoppedImportNamesTheLineToResumeAt() throws Exception {
+        String file = file("{'destination':'stopped'}\n".repeat(1_200));
+        AtomicInteger requests = new AtomicInteger();
+        try (LineFile lines = LineFile.open(Path.of(file))) {
+            var importer = new FileImport(broker.client(broker.owner), lines, null, 1, bytes -> {});
+            assertThatThrownBy(() -> importer.run(() -> requests.incrementAndGet() > 1, notice -> {}))
+                    .hasMessageContaining("Imported 500 messages before that; continue with --from-line 501");
+        }
+        ok("import", file, "--from-line=501");
+        assertThat(broker.unsettled("stopped")).isEqualTo(1_200);
+    }
+
+    @Test
+    void aCompleteCopyKeepsDeduplicationIdsOverARebuildAndReplacesNone() throws Exception {
+        String line = "{'destination':'topic://paid','properties':{'JMS_LARCH_DEDUP_ID':'%d'}}";
+        String sends = file(IntStream.range(0, 8_500).mapToObj(line::formatted).toArray(String[]::new));
+        String resends = file(line.formatted(0), line.formatted(8_191), line.formatted(8_499), line.formatted(9_000));
+        Path export = directory.resolve("ids.jsonl");
+        ok("import", sends);
+        ok("export", "topic://paid", "--complete", "--file=" + export);
+        assertThat(broker.larchmq("import", export.toString()).err()).contains("Left out deduplication IDs");
+
+        Path backup = directory.resolve("ids-backup");
+        try (var target = new AdministeredBroker(directory.resolve("ids")).start()) {
+            assertThat(target.larchmq("import", export.toString()).err()).isEmpty();
+            assertThat(target.larchmq("import", resends).out()).contains("3 of them dropped as duplicates");
+            target.larchmq("import", export.toString());
+            target.larchmq("backup", backup.toString());
+        }
+        try (var restored = new AdministeredBroker(backup).start()) {
+            assertThat(restored.larchmq("import", resends).out()).contains("4 of them dropped as duplicates");
+        }
+    }
+
+    @Test
+    void aCompleteCopyHasAnExpiredMessageThatIsOnItsWayToTheArchive() throws Exception {
+        ok("destination", "set", "brief", "expiry.queue", "brief.archive");
+        ok("destination", "create", "brief.archive");
+        ok("import", file("{'destination':'brief','expiration':1000,'body':'overdue'}"));
+        Path export = directory.resolve("brief.jsonl");
+
+        ok("export", "brief.archive", "brief", "--complete", "--file=" + export);
+
+        assertThat(export).content().contains("overdue");
     }
 
     private static byte[] gzip(byte[] bytes) throws IOException {

@@ -185,6 +185,10 @@ class ContractTest {
         assertThat(first("message/read", "queue", "imported", "delayed", true)).containsKey("base64");
         assertThat(ok("schedule/show", "queue", "imported", "id", "ID:a-1")).containsEntry("text", "hi");
         assertThat(ok("schedule/part", "queue", "imported", "id", "ID:a-1")).containsEntry("base64", "aGk=");
+        String hash = "AQIDBAUGBwgJCgsMDQ4PEA==";
+        assertThat(ok("destination/remember", "destination", "imported", "total", 1, "base64", hash))
+                .containsEntry("count", 1L);
+        assertThat(ok("destination/ids", "destination", "imported")).containsEntry("base64", hash);
     }
 
     private void destinations() {

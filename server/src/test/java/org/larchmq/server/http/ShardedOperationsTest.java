@@ -286,17 +286,35 @@ class ShardedOperationsTest {
         run("destination purge topic://keyed.rates.eur --subscription one --shard b --yes");
         Path before = directory.resolve("rates-before.jsonl");
         Path after = directory.resolve("rates-after.jsonl");
-        String export = "export topic://keyed.rates.eur topic://keyed.rates.* --definitions --history --file";
+        String export = "export topic://keyed.rates.eur topic://keyed.rates.* --complete --file";
         run(export, before);
         for (String name : names) run("subscription delete --yes", name);
         run("destination delete topic://keyed.rates.eur --yes");
         call("destination/delete", "destination", "topic://keyed.rates.*");
 
-        assertThat(run("import", before)).contains("Imported " + 2 * MESSAGES + " messages, and 5 definitions");
+        long lines = Files.readAllLines(before).size() - 5;
+        assertThat(run("import", before)).contains("Imported " + lines + " messages, and 5 definitions");
 
         run(export, after);
         assertThat(after).hasSameTextualContentAs(before);
         for (String name : names) run("subscription delete --yes", name);
+    }
+
+    @Test
+    void aCompleteExportHasTheDeduplicationIdsOfEveryShard() throws IOException {
+        String line = "{\"destination\":\"keyed.paid\",\"properties\":{\"JMS_LARCH_DEDUP_ID\":\"%d\"}}";
+        Path sends = Files.write(
+                directory.resolve("paid.jsonl"),
+                IntStream.range(0, 20).mapToObj(line::formatted).toList());
+        Path export = directory.resolve("paid-export.jsonl");
+        run("import", sends);
+        run("export keyed.paid --complete --file", export);
+        run("destination delete keyed.paid --yes");
+
+        run("import", export);
+
+        assertThat(run("import", sends)).contains("20 of them dropped as duplicates");
+        run("destination delete keyed.paid --yes");
     }
 
     @Test

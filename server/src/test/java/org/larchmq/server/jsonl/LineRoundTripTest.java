@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.policy.DefaultExpiration;
 import org.larchmq.message.OptionalHeaders;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
@@ -19,6 +20,7 @@ class LineRoundTripTest {
         byte[] body = {1, 2, 3};
         ByteBuffer stored = new MessageBuilder()
                 .timestamp(1_000)
+                .deliveryTime(3_000)
                 .correlationId("request")
                 .replyTo(Address.queue("replies"))
                 .type("payment")
@@ -27,6 +29,7 @@ class LineRoundTripTest {
                 .property("region", "eu")
                 .encode(7, 8, ByteBuffer.wrap(body))
                 .buffer();
+        DefaultExpiration.set(stored, 0, 60_000, 2_000);
         Map<String, Object> fields = LineFormatter.fields(stored, body, true);
         fields.put("destination", "payments");
         var line = new ByteArrayOutputStream();

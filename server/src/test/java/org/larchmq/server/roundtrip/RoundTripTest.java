@@ -3,12 +3,10 @@ package org.larchmq.server.roundtrip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
-import static org.larchmq.server.roundtrip.Observation.Aspect.DEDUPLICATION_WINDOWS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.DELIVERY_COUNTS;
 import static org.larchmq.server.roundtrip.Observation.Aspect.NON_PERSISTENT_MESSAGES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.ORDER_BETWEEN_DELIVERY_MODES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.SETTINGS;
-import static org.larchmq.server.roundtrip.Observation.Aspect.STORE_TIMES;
 import static org.larchmq.server.roundtrip.Observation.Aspect.UNDECIDED_TRANSACTIONS;
 
 import java.io.IOException;
@@ -46,7 +44,7 @@ class RoundTripTest {
         LOST_CATALOG(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
         RESTORE(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS),
         RESTORE_WITHOUT_CONFIGURATION(NON_PERSISTENT_MESSAGES, DELIVERY_COUNTS, SETTINGS),
-        EXPORT_AND_IMPORT(STORE_TIMES, DELIVERY_COUNTS, UNDECIDED_TRANSACTIONS, DEDUPLICATION_WINDOWS);
+        EXPORT_AND_IMPORT(DELIVERY_COUNTS, UNDECIDED_TRANSACTIONS);
 
         /** What the manual says that it does not keep. */
         private final Set<Aspect> lost;
@@ -88,7 +86,7 @@ class RoundTripTest {
             SeededContents.fill(broker, seed);
             Observation state = Observation.ofState(broker);
             ok(broker.larchmq("backup", backup.toString()));
-            ok(broker.larchmq("export", "--file", export.toString()));
+            ok(broker.larchmq("export", "--complete", "--file", export.toString()));
             return new Original(broker.data, backup, export, new Expectation(seed, state, use));
         }
     }

@@ -45,8 +45,8 @@ class OperationMatrixTest {
             operator | delete       | destination delete
             operator | browse       | message browse, message show, message body, message find, message trace
             operator | send         | message send
-            operator | browse       | message scan, message read, schedule show, schedule part
-            operator |              | message import, subscription create
+            operator | browse       | message scan, message read, schedule show, schedule part, destination ids
+            operator |              | message import, subscription create, destination remember
             operator | consume      | message delete
             operator | consume,send | message move
             operator | browse,send  | message copy
@@ -77,6 +77,8 @@ class OperationMatrixTest {
             "send",
             "to",
             "beginning",
+            "total",
+            "1",
             "target",
             "y");
 

@@ -30,10 +30,10 @@ public final class ExtensionProperties {
         }
     }
 
-    /** See {@link ExtensionRules#deliverAtMillis}. */
-    static long deliverAtMillis(String name, Object value) throws JMSException {
+    /** See {@link ExtensionRules#requestedDeliveryMillis}. */
+    static long requestedDeliveryMillis(Object deliverAt, Object artemisDeliverAt) throws JMSException {
         try {
-            return ExtensionRules.deliverAtMillis(name, value);
+            return ExtensionRules.requestedDeliveryMillis(deliverAt, artemisDeliverAt);
         } catch (ProtocolException e) {
             throw JmsErrors.messageFormat(e.getMessage());
         }

@@ -238,14 +238,8 @@ public class LarchMessage extends MessageHeaders {
     /** The earliest time of delivery that the message itself asks for, in milliseconds since 1970; 0 for none. */
     public final long deliverAtMillis() throws JMSException {
         if (properties == null && encodedProperties == null) return 0;
-        return Math.max(
-                deliverAtMillis(ExtensionProperties.DELIVER_AT),
-                deliverAtMillis(ExtensionProperties.ARTEMIS_DELIVER_AT));
-    }
-
-    private long deliverAtMillis(String name) throws JMSException {
-        Object value = sentProperty(name);
-        return value == null ? 0 : Math.max(1, ExtensionProperties.deliverAtMillis(name, value));
+        return ExtensionProperties.requestedDeliveryMillis(
+                sentProperty(ExtensionProperties.DELIVER_AT), sentProperty(ExtensionProperties.ARTEMIS_DELIVER_AT));
     }
 
     final Object property(String name) {

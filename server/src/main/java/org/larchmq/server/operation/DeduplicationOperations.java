@@ -1,0 +1,85 @@
+package org.larchmq.server.operation;
+
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.Permission;
+import org.larchmq.broker.journal.Fingerprint;
+import org.larchmq.broker.state.DeduplicationWindows;
+import org.larchmq.server.monitor.Address;
+import org.larchmq.server.monitor.AdminError;
+import org.larchmq.server.monitor.Words;
+
+/** The operations with which {@code larchmq export} and {@code import} copy deduplication windows. */
+@NullMarked
+public final class DeduplicationOperations {
+    /** The IDs in one request, answer or line. */
+    public static final int PART_IDS = 32 * DeduplicationWindows.BLOCK_IDS;
+
+    private static final Parameter<Long> FROM = Parameter.number(
+                    "from", "The number of the first ID.", 0, Long.MAX_VALUE)
+            .or(0L);
+    private static final Parameter<Long> TOTAL =
+            Parameter.number("total", "The number of IDs in all parts.", 1, Integer.MAX_VALUE);
+    private static final Parameter<String> HASHES =
+            Parameter.text("base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * Fingerprint.BYTES);
+
+    /** @param next the {@code from} of the following part; 0 after the last */
+    public record DeduplicationIds(byte[] base64, long next) {}
+
+    private DeduplicationOperations() {}
+
+    static List<Operation> all() {
+        return List.of(
+                Operation.revealing("destination ids", "Read the hashes in a deduplication window; used by export.")
+                        .scope(Scope.ANY_HOLDER)
+                        .on(Parameter.DESTINATION, Permission.BROWSE)
+                        .with(FROM)
+                        .answers(DeduplicationIds.class, DeduplicationOperations::read),
+                // by role only: a remembered ID drops another user's message
+                Operation.changing(
+                                "destination remember",
+                                "Fill an empty deduplication window, newest part first; used by import.")
+                        .scope(Scope.EVERY_HOLDER)
+                        .with(Parameter.DESTINATION, TOTAL, HASHES, FROM)
+                        .does(DeduplicationOperations::remember));
+    }
+
+    /** @throws IllegalArgumentException unless the bytes are whole blocks of a window, or reach its end */
+    public static void checkPart(long total, long from, int sizeBytes) {
+        long end = from + sizeBytes / Fingerprint.BYTES;
+        int block = DeduplicationWindows.BLOCK_IDS;
+        if (sizeBytes % Fingerprint.BYTES != 0
+                || sizeBytes > PART_IDS * Fingerprint.BYTES
+                || from > total
+                || end > total
+                || from % block != 0
+                || (end != total && end % block != 0)) {
+            throw new IllegalArgumentException("a part of a deduplication window has up to " + PART_IDS + " hashes of "
+                    + Fingerprint.BYTES + " bytes; it starts at a multiple of " + block
+                    + ", and ends at one or at 'total'");
+        }
+    }
+
+    private static DeduplicationIds read(Call call) {
+        Address address = call.get(Parameter.DESTINATION);
+        var slice =
+                call.read(shard -> shard.deduplicationIds(address.isTopic(), address.name(), call.get(FROM), PART_IDS));
+        return new DeduplicationIds(slice.fingerprints(), slice.next());
+    }
+
+    private static Outcome remember(Call call) {
+        Address address = call.get(Parameter.DESTINATION);
+        byte[] hashes;
+        try {
+            hashes = Base64.getDecoder().decode(call.get(HASHES));
+            checkPart(call.get(TOTAL), call.get(FROM), hashes.length);
+        } catch (IllegalArgumentException e) {
+            throw AdminError.BAD_REQUEST.because(String.valueOf(e.getMessage()), "use 'larchmq import'");
+        }
+        int total = call.get(TOTAL).intValue();
+        int from = call.get(FROM).intValue();
+        long added = call.change(changes -> changes.importIds(address.isTopic(), address.name(), total, from, hashes));
+        return Outcome.of("Added " + Words.count(added, "deduplication ID") + " to " + address, added);
+    }
+}
