@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.AccessChanged;
 import org.larchmq.broker.settings.BrokerSettings;
@@ -20,11 +21,18 @@ import org.larchmq.broker.state.AccessRecords;
  * | key                        | value                                                  |
  * | configured/SETTING/PATTERN | what a rule sets                                       |
  * | configured/SETTING/        | a value for all destinations, or a bound of the store  |
+ * | configured/SETTING/auto    | the automatic value of a bound of the store            |
  * </pre>
  */
 @NullMarked
 final class ConfigurationRecords {
     private static final String PREFIX = "configured/";
+
+    /** The values that delete the least. */
+    private static final Map<DestinationSetting<?>, String> SAFEST = Map.of(
+            DestinationSettings.RETENTION_TIME, "36500d",
+            DestinationSettings.DEDUPLICATION_WINDOW, "10000000",
+            DestinationSettings.RETENTION_SIZE, "1024TiB");
 
     private ConfigurationRecords() {}
 
@@ -50,25 +58,54 @@ final class ConfigurationRecords {
         });
     }
 
-    /** Returns the destination settings among the records. */
+    /**
+     * Returns the destination settings among the records. A record of a later release must neither prevent a rollback nor release
+     * data: an unreadable value counts as the one that deletes the least, and a record with an unreadable pattern gives that value
+     * to every rule.
+     */
     static BrokerSettings.Destinations decode(Map<String, String> records) {
         Map<DestinationSetting<?>, String> ofAll = new HashMap<>();
         TreeMap<DestinationPattern, Map<DestinationSetting<?>, String>> rules = new TreeMap<>();
+        Map<DestinationSetting<?>, String> ofUnknownDestinations = new HashMap<>();
         records.forEach((key, text) -> {
-            int slash = key.indexOf('/', PREFIX.length());
-            String pattern = key.substring(slash + 1);
-            try {
-                DestinationSetting<?> setting = DestinationSettings.find(key.substring(PREFIX.length(), slash));
-                String value = setting.canonical(text);
-                Map<DestinationSetting<?>, String> values = pattern.isEmpty()
-                        ? ofAll
-                        : rules.computeIfAbsent(DestinationPattern.parse(pattern), absent -> new HashMap<>());
-                values.put(setting, value);
-            } catch (IllegalArgumentException ignored) {
-                // a bound of the store, or a record of a later release, which must not prevent a rollback
+            for (DestinationSetting<?> setting : LossPrevention.SETTINGS) {
+                String prefix = key(setting.name(), "");
+                if (!key.startsWith(prefix)) continue;
+                String pattern = key.substring(prefix.length());
+                try {
+                    Map<DestinationSetting<?>, String> values = pattern.isEmpty()
+                            ? ofAll
+                            : rules.computeIfAbsent(DestinationPattern.parse(pattern), absent -> new HashMap<>());
+                    values.put(setting, canonicalOrSafest(setting, text));
+                } catch (IllegalArgumentException unreadablePattern) {
+                    ofUnknownDestinations.put(setting, safest(setting));
+                }
             }
         });
+        ofAll.putAll(ofUnknownDestinations);
+        rules.values().forEach(values -> values.putAll(ofUnknownDestinations));
         return new BrokerSettings.Destinations(true, ofAll, new DestinationRules(rules));
+    }
+
+    private static String canonicalOrSafest(DestinationSetting<?> setting, String text) {
+        try {
+            return setting.canonical(text);
+        } catch (IllegalArgumentException unreadable) {
+            return safest(setting);
+        }
+    }
+
+    private static String safest(DestinationSetting<?> setting) {
+        return setting.canonical(SAFEST.getOrDefault(setting, setting.defaultText()));
+    }
+
+    /** Returns a bound of the store; 0 if there is no record, and {@link Long#MAX_VALUE} if it is unreadable. */
+    static long decodeBound(@Nullable String text) {
+        try {
+            return text == null ? 0 : Long.parseLong(text);
+        } catch (NumberFormatException unreadable) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Appends the differences. Removals come last, so that an interruption forgets nothing that is not replaced. */

@@ -1,13 +1,15 @@
 package org.larchmq.broker.policy;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.Journal;
@@ -16,6 +18,7 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.store.io.StoreException;
 import org.slf4j.Logger;
@@ -35,6 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class MissingSettings {
     private static final Logger LOG = LoggerFactory.getLogger(MissingSettings.class);
 
+    /** No heap or disk on which a broker starts gives an automatic bound below this. */
+    private static final long MIN_AUTOMATIC_BOUND = 10_000;
+
     private final ShardState state;
     private final Journal journal;
     private final Runnable scheduleCommit;
@@ -49,6 +55,9 @@ public final class MissingSettings {
 
     private final List<String> keptBounds = new ArrayList<>();
 
+    /** Recorded only once there is data that they bound, so that other brokers write nothing for them. */
+    private final List<AutomaticBound> unrecordedBounds = new ArrayList<>();
+
     /** The destinations for which a missing rule prevents a loss. */
     private final Set<Destination> dependents = new LinkedHashSet<>();
 
@@ -58,6 +67,8 @@ public final class MissingSettings {
     private boolean differsFromCluster;
     private boolean isReviewed;
     private boolean isRecorded;
+
+    private record AutomaticBound(String key, long value, LongSupplier usage) {}
 
     /**
      * Puts the missing rules into the policy at once, before anything acts on it.
@@ -111,38 +122,81 @@ public final class MissingSettings {
     public BrokerSettings.Store withKeptBounds(BrokerSettings.Store store, long diskBytes) {
         RetentionLimits limits = store.retention();
         boolean retains = !state.retentions().isEmpty();
-        long maxBytes = bound("store.retentionMax", limits.maxBytesOn(diskBytes), limits.maxBytes() > 0, retains);
+        long maxBytes = bound(
+                "store.retentionMax",
+                limits.maxBytesOn(diskBytes),
+                limits.maxBytes() > 0,
+                retains,
+                retained(Retention::bytes));
         long maxMessages = bound(
                 "store.retentionMaxMessages",
                 limits.maxMessages(),
                 limits.maxMessages() != RetentionLimits.DEFAULT.maxMessages(),
-                retains);
+                retains,
+                retained(Retention::messages));
         long maxIds = bound(
                 "store.deduplicationMaxIds",
                 store.deduplicationMaxIds(),
                 store.deduplicationMaxIds() != BrokerSettings.Store.DEFAULT.deduplicationMaxIds(),
-                state.deduplicationWindows().size() > 0);
+                state.deduplicationWindows().size() > 0,
+                state.deduplicationWindows()::size);
         boolean isUnchanged = maxBytes == limits.maxBytesOn(diskBytes); // an automatic bound must follow the disk
         return store.with(new RetentionLimits(isUnchanged ? limits.maxBytes() : maxBytes, maxMessages))
                 .withDeduplicationMaxIds(maxIds);
     }
 
+    private LongSupplier retained(ToLongFunction<Retention> measure) {
+        return () -> state.retentions().stream().mapToLong(measure).sum();
+    }
+
     /**
+     * A stated bound that has gone missing stays. An automatic one that has shrunk with the heap or the disk stays only as far as it
+     * is used, since this broker may have no room for more.
+     *
      * @param isStated whether the configuration has the value, as opposed to an automatic one
-     * @param isInUse whether there is data that a lower bound could delete
+     * @param isInUse whether anything is kept that it bounds
+     * @param usage how much data there is that a lower bound could delete
      */
-    private long bound(String name, long value, boolean isStated, boolean isInUse) {
+    private long bound(String name, long value, boolean isStated, boolean isInUse, LongSupplier usage) {
         String key = ConfigurationRecords.key(name, "");
-        long recorded = Long.parseLong(Objects.requireNonNullElse(missing.remove(key), "0"));
-        boolean isKept = !isStated && isInUse && recorded > value;
-        long effective = isKept ? recorded : value;
-        if (isKept) keptBounds.add(name + "=" + effective);
-        if (isKept || isStated) configured.put(key, Long.toString(effective));
-        return effective;
+        String automaticKey = ConfigurationRecords.key(name, "auto");
+        long stated = ConfigurationRecords.decodeBound(missing.remove(key));
+        long automatic = ConfigurationRecords.decodeBound(missing.remove(automaticKey));
+        long used = usage.getAsLong();
+        if (isStated) {
+            configured.put(key, Long.toString(value));
+            return value;
+        }
+        if (stated == Long.MAX_VALUE) {
+            automatic = stated; // unreadable, so only what is in use can be kept
+        } else if (stated > value && isInUse) {
+            keptBounds.add(name + "=" + stated);
+            configured.put(key, Long.toString(stated));
+            return stated;
+        }
+        if (automatic > value && used > value) {
+            long kept = Math.min(automatic, used);
+            keptBounds.add(name + "=" + kept + ", which a smaller heap or disk would lower to " + value);
+            configured.put(automaticKey, Long.toString(automatic));
+            return kept;
+        }
+        unrecordedBounds.add(new AutomaticBound(automaticKey, value, usage));
+        return value;
+    }
+
+    private void recordAutomaticBoundsInUse() {
+        for (Iterator<AutomaticBound> each = unrecordedBounds.iterator(); each.hasNext(); ) {
+            AutomaticBound bound = each.next();
+            if (bound.usage().getAsLong() < MIN_AUTOMATIC_BOUND) continue;
+            configured.put(bound.key(), Long.toString(bound.value()));
+            isRecorded = false;
+            each.remove();
+        }
     }
 
     /** Finds what depends on missing settings, and records the configuration. */
     public void begin() {
+        recordAutomaticBoundsInUse();
         review();
         String warning = warning();
         if (warning.isEmpty()) return;
@@ -176,6 +230,7 @@ public final class MissingSettings {
 
     /** Notices that the cluster has adopted this broker's configuration, and repeats a write that found the disk full. */
     public void checkpointed(SettingChanges changes) {
+        recordAutomaticBoundsInUse();
         if (differsFromCluster && agreesWithCluster()) {
             differsFromCluster = false;
             configurePolicy();

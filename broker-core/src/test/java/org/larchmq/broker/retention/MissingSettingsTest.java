@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.administration.Administrator;
@@ -196,6 +197,47 @@ class MissingSettingsTest extends RetainedOrders {
         restartWithRules();
 
         assertThat(retained()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"queue://orders, a fortnight", "queue://orders.>.later, 7d", "a pattern of a later release, 7d"})
+    void unreadableRecordDoesNotLetAShorterRuleApply(String pattern, String value) {
+        retainThree(A_WEEK);
+        broker.journal().append(new AccessChanged("configured/retention.time/queue://orders", ""));
+        broker.journal().append(new AccessChanged("configured/retention.time/" + pattern, value));
+        broker.journal().append(new AccessChanged("configured/store.retentionMax/", "a lot"));
+        broker.journal().append(new AccessChanged("configured/no pattern", "on"));
+
+        restartWithRules(AN_HOUR_FOR_ALL);
+        pass(2 * HOUR);
+
+        assertThat(retained()).hasSize(3);
+        assertThat(warning()).contains("retention.time=", "queue://orders");
+        set("retention.time", "1h");
+        pass(2_000);
+        assertThat(retained()).isEmpty();
+    }
+
+    @Test
+    void smallerAutomaticBoundKeepsWhatIsRetainedUntilOneIsStated() {
+        BrokerSettings retaining = SimulatedBroker.SETTINGS.with(DestinationSettings.RETENTION_TIME, "7d");
+        disk.capacity(400 << 20);
+        restartWith(retaining);
+        for (int i = 0; i < 12; i++) sendMebibyte("orders");
+        pass(20_000);
+
+        disk.capacity(40 << 20);
+        for (int start = 0; start < 2; start++) {
+            restartWith(retaining);
+            pass(20_000);
+            assertThat(retention().messages()).isEqualTo(12 * 16);
+            assertThat(warning()).contains("store.retentionMax=", "smaller heap or disk");
+        }
+
+        restartWith(retaining.with(retaining.store().with(new RetentionLimits(1 << 20, 1_000))));
+        pass(2_000);
+        assertThat(retention().messages()).isLessThanOrEqualTo(16);
+        assertThat(warning()).isEmpty();
     }
 
     @Test
