@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.message.TextFiles;
 import org.larchmq.server.config.Configuration.Rule;
@@ -41,10 +40,11 @@ final class ConfigFile {
     private static final String RULES = "destinations.rules";
 
     private static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_VALUE_CHARS = 1 << 16;
 
     private final Path file;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private final List<Rule> rules = new ArrayList<>();
+    private final Map<List<String>, Rule> rules = new LinkedHashMap<>();
 
     private ConfigFile(Path file) {
         this.file = file;
@@ -70,7 +70,7 @@ final class ConfigFile {
         } catch (YamlEngineException e) {
             throw new ConfigException(file + ": not valid YAML: " + e.getMessage());
         }
-        return new Contents(reading.entries, reading.rules);
+        return new Contents(reading.entries, List.copyOf(reading.rules.values()));
     }
 
     private void section(String prefix, Node node) {
@@ -85,8 +85,14 @@ final class ConfigFile {
     }
 
     private ScalarNode nameOf(NodeTuple tuple) {
-        if (tuple.getKeyNode() instanceof ScalarNode key) return key;
-        throw new ConfigException(at(tuple.getKeyNode().getStartMark()) + ": a name must be plain text");
+        Origin origin = at(tuple.getKeyNode().getStartMark());
+        if (!(tuple.getKeyNode() instanceof ScalarNode key)) throw new ConfigException(origin + ": a name must be plain text");
+        if (key.getValue().equals("<<")) {
+            throw new ConfigException(origin + ": the merge key '<<' is not supported; write the settings out, or use"
+                    + " an alias as the whole value");
+        }
+        checkLength("a name", key.getValue(), origin);
+        return key;
     }
 
     private void rules(Node node) {
@@ -112,12 +118,11 @@ final class ConfigFile {
         }
         Origin origin = at(key.getStartMark());
         String text = text(name, setting.getValueNode(), origin);
-        for (Rule earlier : rules) {
-            if (!earlier.pattern().equals(pattern) || !earlier.setting().equals(name)) continue;
+        Rule earlier = rules.put(List.of(pattern, name), new Rule(pattern, name, text, origin));
+        if (earlier != null) {
             throw new ConfigException(
                     origin + ": " + name + " of '" + pattern + "' is already set at " + earlier.origin());
         }
-        rules.add(new Rule(pattern, name, text, origin));
     }
 
     private void entry(String name, ScalarNode key, Node value) {
@@ -144,9 +149,12 @@ final class ConfigFile {
         boolean isList =
                 SettingKeys.find(name).filter(key -> key.type().isList()).isPresent();
         if (isList && value instanceof SequenceNode sequence) {
-            return sequence.getValue().stream()
-                    .map(item -> scalar("an item of " + name, item, origin))
-                    .collect(Collectors.joining(", "));
+            StringJoiner items = new StringJoiner(", ");
+            for (Node item : sequence.getValue()) {
+                items.add(scalar("an item of " + name, item, origin));
+                if (items.length() > MAX_VALUE_CHARS) break;
+            }
+            return checkLength(name, items.toString(), origin);
         }
         // An empty value is more often a template variable that was not set, so it is an error.
         boolean isExplicitNull =
@@ -166,7 +174,13 @@ final class ConfigFile {
             throw new ConfigException(origin + ": " + what + " must be a single value");
         }
         if (isNothing(value)) throw new ConfigException(origin + ": " + what + " has no value");
-        return scalar.getValue().replaceFirst("\\n\\z", ""); // a block scalar ends with a line break
+        // a block scalar ends with a line break
+        return checkLength(what, scalar.getValue(), origin).replaceFirst("\\n\\z", "");
+    }
+
+    private static String checkLength(String what, String text, Origin origin) {
+        if (text.length() <= MAX_VALUE_CHARS) return text;
+        throw new ConfigException(origin + ": " + what + " is longer than the limit of " + MAX_VALUE_CHARS + " characters");
     }
 
     private static boolean isNothing(Node node) {

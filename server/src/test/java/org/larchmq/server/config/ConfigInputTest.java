@@ -121,6 +121,18 @@ class ConfigInputTest {
         assertThatThrownBy(() -> load("redelivery.delayMultiplier: 0.5")).hasMessageContaining("from 1 to 100");
     }
 
+    @Test
+    void aHugeValueIsRefusedWithoutBeingQuoted() {
+        for (String huge : List.of("store.flush: " + "x".repeat(70_000), "redelivery.delays: [" + "1s,".repeat(30_000) + "]"))
+            assertThatThrownBy(() -> load(huge)).hasMessageMatching(".*:1: \\S+ is longer than .*65536 characters");
+    }
+
+    @Test
+    void aMergeKeyIsRefusedWithItsRemedy() {
+        assertThatThrownBy(() -> load("destinations.rules:\n  queue://a: &r {paused: true}\n  queue://b:\n    <<: *r"))
+                .hasMessageContainingAll(":4: ", "merge key", "write the settings out");
+    }
+
     private Configuration load(String yaml) throws IOException {
         Path file = Files.writeString(directory.resolve("larchmq.yaml"), yaml);
         return Configuration.load(Optional.of(file), Map.of("DLQ", "dead$1"), List.of());
