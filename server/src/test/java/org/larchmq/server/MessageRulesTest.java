@@ -2,6 +2,7 @@ package org.larchmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +163,30 @@ class MessageRulesTest {
             for (int i = 0; i < 2; i++)
                 assertThat(receive(consumer).getJMSExpiration()).isZero();
         }
+    }
+
+    /** A redrive returns a message that has been admitted, so the rules for new messages do not apply again. */
+    @Test
+    void aRedriveIsNeitherDeduplicatedNorScheduledNorRetainedNorLimitedAgain() throws Exception {
+        String deadLetters = name + ".dead";
+        set("redelivery.deadLetterQueue", deadLetters);
+        set("redelivery.maxDeliveries", "1");
+        set("retention.time", "1h");
+        send(Entrance.PLAIN, Map.of("JMS_LARCH_DEDUP_ID", "first", "JMS_LARCH_DELIVER_AT", "1000"));
+        broker.call("destination create", "destination", deadLetters);
+        try (JMSContext failing = entrances.factory().createContext(JMSContext.SESSION_TRANSACTED)) {
+            receive(failing.createConsumer(queue));
+            failing.rollback();
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> broker.unsettled(deadLetters) == 1);
+
+        set("limit.messages", "1");
+        send(Entrance.PLAIN, Map.of());
+        assertThat(broker.larchmq("message", "redrive", deadLetters, "--yes").exitCode())
+                .isZero();
+        assertThat(broker.unsettled(name)).isEqualTo(2);
+        assertThat(scheduled()).isEmpty();
+        assertThat(broker.items("message browse", "queue", name, "retained", true)).hasSize(2);
     }
 
     private void send(Entrance entrance, Map<String, String> properties) throws Exception {
