@@ -730,6 +730,9 @@ paths:
                   description: 'The setting. Default: all.'
                   type: string
                   maxLength: 100
+                dryRun:
+                  description: Show what would happen without changing anything.
+                  type: boolean
   /api/v1/destination/settings:
     get:
       operationId: destination.settings
@@ -5797,6 +5800,8 @@ components:
           type: integer
           format: int64
         keyWarning:
+          type: string
+        backupWarning:
           type: string
         limits:
           type: array

@@ -216,6 +216,11 @@ public final class Administrator {
         return state.deduplicationWindows().slice(Listings.find(state, isTopic, name).id(), from, maxIds);
     }
 
+    /** Whether some deduplication ids or outcomes are only in the catalog, which a backup does not copy. */
+    public boolean hasIdsOutsideLog() {
+        return shard.state().hasIdsLoggedBefore(shard.log().startOffset());
+    }
+
     /** What was set at run time; the origin of each value is its pattern. */
     public List<SettingView> runTimeSettings() {
         List<SettingView> all = new ArrayList<>();

@@ -124,9 +124,18 @@ public final class Changes {
         return changeSettings(() -> rooms.settings().set(pattern, name, value));
     }
 
-    /** Fails as {@link #set} would, and changes nothing. */
-    public CompletableFuture<Answer> checkSetting(String pattern, String name, String value) {
-        return done(() -> rooms.settings().check(pattern, name, value));
+    /** Fails as {@link #set} would, and changes nothing. Returns what {@link SettingChanges#describeLoss} says. */
+    public CompletableFuture<String> checkSetting(String pattern, String name, String value) {
+        SettingChanges settings = rooms.settings();
+        return committed(() ->
+                settings.describeLoss(pattern, List.of(name), settings.check(pattern, name, value), state.retentions()));
+    }
+
+    /** Like {@link #checkSetting}, for {@link #unset}. */
+    public CompletableFuture<String> checkUnset(String pattern, String name) {
+        SettingChanges settings = rooms.settings();
+        return committed(
+                () -> settings.describeLoss(pattern, settings.checkUnset(pattern, name), "", state.retentions()));
     }
 
     /** @param name empty for everything that was set for the pattern */

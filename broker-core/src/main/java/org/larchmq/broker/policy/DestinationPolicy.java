@@ -229,6 +229,30 @@ public final class DestinationPolicy {
         return DestinationSettings.all().stream().map(found::get).toList();
     }
 
+    /** Returns those of the destinations whose retention would end or shrink if a pattern had other run-time values. */
+    List<Destination> retainingLessWith(
+            String pattern, Map<String, String> values, List<Destination> destinations) {
+        catchUp();
+        List<List<Effective>> before = destinations.stream().map(this::explain).toList();
+        DestinationPattern parsed = DestinationPattern.parse(pattern);
+        runTimeRules.put(
+                parsed, DestinationRules.parse(Map.of(pattern, values)).values().getOrDefault(parsed, Map.of()));
+        try {
+            List<Destination> found = new ArrayList<>();
+            for (int i = 0; i < destinations.size(); i++) {
+                if (LossPrevention.shortensRetention(before.get(i), explain(destinations.get(i))))
+                    found.add(destinations.get(i));
+            }
+            return found;
+        } finally {
+            readRule(pattern);
+        }
+    }
+
+    private List<Effective> explain(Destination destination) {
+        return explain(destination.isTopic(), destination.name(), destination.isPattern());
+    }
+
     /** Whether a retention setting of a destination has a value other than by default, even none. */
     boolean statesRetention(Destination destination) {
         return destination.isTraceTopic()

@@ -52,6 +52,16 @@ public final class LossPrevention {
                 .isEmpty();
     }
 
+    static boolean shortensRetention(List<Effective> before, List<Effective> after) {
+        return new LossPrevention(bySetting(before), bySetting(after)).shortensRetention();
+    }
+
+    private static Map<DestinationSetting<?>, Effective> bySetting(List<Effective> all) {
+        Map<DestinationSetting<?>, Effective> values = new HashMap<>();
+        all.forEach(each -> values.put(each.setting(), each));
+        return values;
+    }
+
     /** Whether a setting decides how long data is kept. */
     public static boolean concerns(DestinationSetting<?> setting) {
         return SETTINGS.contains(setting);
@@ -68,7 +78,7 @@ public final class LossPrevention {
     Set<DestinationSetting<?>> settingsToKeep(boolean isTopic) {
         Set<DestinationSetting<?>> kept = new HashSet<>();
         // none means unlimited in one retention setting but off in both, so they are kept as a pair
-        if (retains(former) && (!retains(current) || shrinks(RETENTION_TIME) || shrinks(RETENTION_SIZE))) {
+        if (shortensRetention()) {
             kept.addAll(List.of(RETENTION_TIME, RETENTION_SIZE));
         }
         if (shrinks(DEDUPLICATION_WINDOW)) kept.add(DEDUPLICATION_WINDOW);
@@ -80,6 +90,10 @@ public final class LossPrevention {
         }
         kept.removeIf(setting -> value(former, setting).equals(value(current, setting)));
         return kept;
+    }
+
+    private boolean shortensRetention() {
+        return retains(former) && (!retains(current) || shrinks(RETENTION_TIME) || shrinks(RETENTION_SIZE));
     }
 
     private static boolean retains(Map<DestinationSetting<?>, Effective> values) {

@@ -1,14 +1,18 @@
 package org.larchmq.broker.policy;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
+import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Retention;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -102,6 +106,11 @@ public final class SettingChanges {
      * @throws IllegalArgumentException a sentence that says what is set instead
      */
     public void unset(String pattern, String name) {
+        for (String each : checkUnset(pattern, name)) append(new SettingChanged(pattern, each, ""));
+    }
+
+    /** Throws what {@link #unset} would, and changes nothing. Returns the names of the settings that it would remove. */
+    public List<String> checkUnset(String pattern, String name) {
         Map<String, String> values = current.values().get(pattern);
         if (values == null) {
             DestinationPattern.parse(pattern);
@@ -113,9 +122,33 @@ public final class SettingChanges {
             throw new IllegalArgumentException("the run-time settings of '" + pattern + "' are: "
                     + String.join(", ", values.keySet()) + "; " + name + " was not");
         }
-        for (String each : name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name)) {
-            append(new SettingChanged(pattern, each, ""));
-        }
+        return name.isEmpty() ? List.copyOf(values.keySet()) : List.of(name);
+    }
+
+    /**
+     * Describes the retained messages that a valid change would keep for less long; empty if there are none.
+     *
+     * @param value empty to unset the settings
+     */
+    public String describeLoss(String pattern, List<String> names, String value, List<Retention> retentions) {
+        if (names.stream().noneMatch(name -> name.startsWith("retention."))) return "";
+        Map<String, String> values = new HashMap<>(current.values().getOrDefault(pattern, Map.of()));
+        if (value.isEmpty()) names.forEach(values::remove);
+        else names.forEach(name -> values.put(name, value));
+        DestinationPattern parsed = DestinationPattern.parse(pattern);
+        List<Destination> candidates = retentions.stream()
+                .filter(each -> each.messages() > 0)
+                .map(Retention::destination)
+                .filter(each -> parsed.matches(each.isTopic(), each.name()))
+                .toList();
+        List<Destination> losing = policy.retainingLessWith(pattern, values, candidates);
+        if (losing.isEmpty()) return "";
+        long messages =
+                losing.stream().mapToLong(each -> each.retention().messages()).sum();
+        return "this shortens the retention of "
+                + Views.address(losing.get(0).isTopic(), losing.get(0).name())
+                + (losing.size() > 1 ? " and " + (losing.size() - 1) + " more" : "") + ", with " + messages
+                + (messages == 1 ? " retained message" : " retained messages");
     }
 
     private void append(SettingChanged change) {

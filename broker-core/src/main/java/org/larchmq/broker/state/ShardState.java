@@ -240,6 +240,11 @@ public final class ShardState implements StateMachine {
         return cluster() != null || hasDiskSpace.getAsBoolean();
     }
 
+    /** Whether outcomes or deduplication ids were last logged before an offset, so that a log which starts there lacks them. */
+    public boolean hasIdsLoggedBefore(long physicalOffset) {
+        return outcomes.copyOfOneBefore(physicalOffset) != null || windows.copyOfOneBefore(physicalOffset) != null;
+    }
+
     /** From where on the log has to be kept for what cannot be moved to its end: what is coming in or going out. */
     public long oldestImmovable() {
         return pins.oldest();

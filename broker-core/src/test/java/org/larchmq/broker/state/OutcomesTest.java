@@ -52,6 +52,8 @@ class OutcomesTest {
         shard.state.hasDiskSpaceWhile(() -> false);
         assertThat(oldestNeeded(shard.state)).isEqualTo(shard.logEnd());
         assertThat(shard.state.outcomes().keptBytesBefore(shard.logEnd())).isZero();
+        assertThat(shard.state.hasIdsLoggedBefore(first)).isFalse();
+        assertThat(shard.state.hasIdsLoggedBefore(shard.logEnd())).isTrue();
     }
 
     @Test

@@ -93,6 +93,11 @@ final class BackupCommand implements Callable<Integer> {
                         ExitCodes.FAILED, directory + " exists already. Remedy: delete it, or name another target");
             }
         }
+        if (complete.startsWith(source.toAbsolutePath().normalize().resolve(DataDirectory.COMMIT_LOG))) {
+            throw new CommandException(
+                    ExitCodes.USAGE,
+                    target + " is inside the data directory's commit log. Remedy: name a directory outside " + source);
+        }
         Disk disk = NioDisk.readOnly(source);
         DataDirectory.requireSupportedFormat(disk);
         boolean isMember = Directory.isMember(disk) || disk.exists(Directory.ADDRESS);
@@ -103,6 +108,7 @@ final class BackupCommand implements Callable<Integer> {
                     ExitCodes.FAILED, source + " has no commit log. Remedy: give a broker's data directory");
         }
 
+        Object warningBefore = isMember ? null : status().get("backupWarning");
         Files.createDirectories(partial.getParent());
         Files.copy(source, partial); // makes an empty directory with the same permissions
         long endOffset;
@@ -128,23 +134,31 @@ final class BackupCommand implements Callable<Integer> {
         String summary = "The backup in %s has the committed log up to %,d; every entry was checked. It has %s."
                         .formatted(target, endOffset, Words.count(users, "user"))
                 + (isMember ? shardReminder() : "");
-        output.printDone(
-                spec.commandLine().getOut(),
-                Json.of("summary", summary, "directory", complete.toString(), "endOffset", endOffset, "users", users));
+        Map<String, Object> result =
+                Json.of("summary", summary, "directory", complete.toString(), "endOffset", endOffset, "users", users);
+        Object warning = isMember ? null : status().getOrDefault("backupWarning", warningBefore);
+        if (warning != null) {
+            result.put("warning", warning);
+            spec.commandLine().getErr().println(warning);
+        }
+        output.printDone(spec.commandLine().getOut(), result);
         return ExitCodes.OK;
     }
 
     /** Empty with one shard, or if the broker cannot be asked. */
     private String shardReminder() {
+        Object shard = status().get(ShardFields.SHARD);
+        return shard == null ? "" : " It covers only shard '" + shard + "'; back up the other shards too.";
+    }
+
+    /** Empty if the broker cannot be asked. */
+    private Map<String, Object> status() {
         try {
             Optional<RunningBroker> broker = RunningBroker.read(data.directory())
-                    .filter(found -> !found.adminUrl().isEmpty());
-            Object shard = broker.isEmpty()
-                    ? null
-                    : AdminClient.of(broker.get()).call("status", Map.of()).get(ShardFields.SHARD);
-            return shard == null ? "" : " It covers only shard '" + shard + "'; back up the other shards too.";
+                    .filter(found -> !found.adminUrl().isEmpty() && found.process().isPresent());
+            return broker.isEmpty() ? Map.of() : AdminClient.of(broker.get()).call("status", Map.of());
         } catch (IOException | AdminException e) {
-            return "";
+            return Map.of();
         }
     }
 

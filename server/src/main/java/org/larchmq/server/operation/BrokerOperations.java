@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.larchmq.broker.BrokerStatus;
 import org.larchmq.broker.access.ConsoleRole;
+import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.session.Budget;
 import org.larchmq.broker.session.Views.Page;
 import org.larchmq.broker.session.Views.SettingView;
@@ -30,6 +31,10 @@ public final class BrokerOperations {
     private static final Parameter<LogLevels.Level> LEVEL =
             Parameter.choice("level", "The lowest level that is logged.", LogLevels.Level.class);
 
+    private static final String INCOMPLETE_LOG =
+            "A backup lacks older deduplication IDs or outcomes of messages, because the log had no room for them."
+                    + " Remedy: free disk space, and back up again when 'larchmq status' no longer shows this";
+
     /** How much of its limits a broker uses, and who keeps its log. */
     public record Status(
             long process,
@@ -42,6 +47,7 @@ public final class BrokerOperations {
             long deadLetters,
             long heldOrBlockedKeys,
             String keyWarning,
+            Optional<String> backupWarning,
             List<Budget> limits,
             List<SpaceUsage.Holder> keptBy) {}
 
@@ -104,6 +110,7 @@ public final class BrokerOperations {
                 status.deadLetters(),
                 status.heldOrBlockedKeys(),
                 status.keyWarning(),
+                call.read(Administrator::hasIdsOutsideLog) ? Optional.of(INCOMPLETE_LOG) : Optional.empty(),
                 status.budgets(),
                 space.holders());
     }

@@ -86,7 +86,7 @@ public final class DestinationOperations {
                         .with(PATTERN, SETTING, VALUE, Parameter.DRY_RUN)
                         .does(DestinationOperations::set),
                 changing("destination unset", "Remove a run-time setting.")
-                        .with(PATTERN, ANY_SETTING)
+                        .with(PATTERN, ANY_SETTING, Parameter.DRY_RUN)
                         .does(DestinationOperations::unset),
                 reading(
                                 "destination settings",
@@ -136,15 +136,18 @@ public final class DestinationOperations {
 
     private static Outcome set(Call call) {
         String pattern = SettingPatterns.check(call.get(PATTERN).toString());
-        call.change(changes -> call.isDryRun()
-                ? changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE))
-                : changes.set(pattern, call.get(SETTING), call.get(VALUE)));
-        return call.outcome("set", "Set", call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE), 0);
+        String loss = call.change(changes -> changes.checkSetting(pattern, call.get(SETTING), call.get(VALUE)));
+        if (!call.isDryRun()) call.change(changes -> changes.set(pattern, call.get(SETTING), call.get(VALUE)));
+        String what = call.get(SETTING) + " of " + call.get(PATTERN) + " to " + call.get(VALUE);
+        return call.outcome("set", "Set", loss.isEmpty() ? what : what + "; " + loss, 0);
     }
 
     private static Outcome unset(Call call) {
         String setting = call.get(ANY_SETTING);
-        call.change(changes -> changes.unset(call.get(PATTERN).toString(), setting));
-        return Outcome.of("Unset " + (setting.isEmpty() ? "all settings" : setting) + " of " + call.get(PATTERN));
+        String pattern = call.get(PATTERN).toString();
+        String loss = call.change(changes -> changes.checkUnset(pattern, setting));
+        if (!call.isDryRun()) call.change(changes -> changes.unset(pattern, setting));
+        String what = (setting.isEmpty() ? "all settings" : setting) + " of " + pattern;
+        return call.outcome("unset", "Unset", loss.isEmpty() ? what : what + "; " + loss, 0);
     }
 }
