@@ -12,6 +12,7 @@ import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.broker.state.AccessRecords;
 
 /**

@@ -1,6 +1,7 @@
 package org.larchmq.broker.policy;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationPattern;
@@ -16,6 +18,7 @@ import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationRules.Rule;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.RunTimeSettings;
 import org.larchmq.message.Wildcards;
@@ -233,14 +236,15 @@ public final class DestinationPolicy {
     List<Destination> retainingLessWith(
             String pattern, Map<String, String> values, List<Destination> destinations) {
         catchUp();
-        List<List<Effective>> before = destinations.stream().map(this::explain).toList();
+        List<Map<String, String>> before =
+                destinations.stream().map(this::textsOf).toList();
         DestinationPattern parsed = DestinationPattern.parse(pattern);
         runTimeRules.put(
                 parsed, DestinationRules.parse(Map.of(pattern, values)).values().getOrDefault(parsed, Map.of()));
         try {
             List<Destination> found = new ArrayList<>();
             for (int i = 0; i < destinations.size(); i++) {
-                if (LossPrevention.shortensRetention(before.get(i), explain(destinations.get(i))))
+                if (new LossPrevention(before.get(i), textsOf(destinations.get(i))).shortensRetention())
                     found.add(destinations.get(i));
             }
             return found;
@@ -249,8 +253,12 @@ public final class DestinationPolicy {
         }
     }
 
-    private List<Effective> explain(Destination destination) {
-        return explain(destination.isTopic(), destination.name(), destination.isPattern());
+    private Map<String, String> textsOf(Destination destination) {
+        return texts(explain(destination.isTopic(), destination.name(), destination.isPattern()));
+    }
+
+    private static Map<String, String> texts(Collection<Effective> values) {
+        return values.stream().collect(Collectors.toMap(each -> each.setting.name(), Effective::text));
     }
 
     /** Whether a retention setting of a destination has a value other than by default, even none. */
@@ -287,7 +295,7 @@ public final class DestinationPolicy {
         var before = resolve(former.ofAll, former.rules, isTopic, destination, isPattern);
         var now = resolve(configured.ofAll(), configuredRules, isTopic, destination, isPattern);
         return LossPrevention.SETTINGS.stream()
-                .filter(new LossPrevention(before, now).settingsToKeep(isTopic)::contains)
+                .filter(new LossPrevention(texts(before.values()), texts(now.values())).settingsToKeep(isTopic)::contains)
                 .map(before::get)
                 .map(each -> new Effective(each.setting, each.text, each.origin + " (former configuration)"))
                 .toList();

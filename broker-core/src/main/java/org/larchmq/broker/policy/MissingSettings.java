@@ -16,6 +16,7 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSetting;
+import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.broker.settings.RetentionLimits;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Retention;

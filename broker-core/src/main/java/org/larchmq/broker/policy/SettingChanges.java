@@ -9,6 +9,7 @@ import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.session.Views;
 import org.larchmq.broker.settings.DestinationPattern;
+import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.state.Destination;
@@ -20,7 +21,7 @@ import org.larchmq.message.ProtocolException;
 /** Changes what is set for destinations while the broker runs, by entries of the log. Shard thread only. */
 public final class SettingChanges {
     /** Values that can be set at run time. */
-    public static final int MOST = 10_000;
+    public static final int MOST = DestinationRules.MAX_RUN_TIME_VALUES;
 
     /** The last values of {@link #MOST}, which only operators can set. */
     private static final int RESERVED = 1_000;

@@ -16,6 +16,9 @@ public record DestinationRules(TreeMap<DestinationPattern, Map<DestinationSettin
     /** What a pattern sets. */
     public record Rule(DestinationPattern pattern, Map<DestinationSetting<?>, String> values) {}
 
+    /** The values that can be set at run time. */
+    public static final int MAX_RUN_TIME_VALUES = 10_000;
+
     /**
      * Reads rules from text.
      *

@@ -35,6 +35,7 @@ public final class DeduplicationWindows implements StatePart {
     private static final String WINDOWS = "dedup-window";
     private static final String BLOCKS = "dedup-block";
     private static final int HEAD_RECORD = 27;
+    public static final int ID_BYTES = Fingerprint.BYTES;
     public static final int BLOCK_IDS = 256;
 
     private final Directory directory;

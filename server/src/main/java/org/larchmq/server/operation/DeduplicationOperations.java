@@ -4,7 +4,6 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Permission;
-import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
@@ -22,7 +21,7 @@ public final class DeduplicationOperations {
     private static final Parameter<Long> TOTAL =
             Parameter.number("total", "The number of IDs in all parts.", 1, Integer.MAX_VALUE);
     private static final Parameter<String> HASHES =
-            Parameter.text("base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * Fingerprint.BYTES);
+            Parameter.text("base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * DeduplicationWindows.ID_BYTES);
 
     /** @param next the {@code from} of the following part; 0 after the last */
     public record DeduplicationIds(byte[] base64, long next) {}
@@ -47,16 +46,16 @@ public final class DeduplicationOperations {
 
     /** @throws IllegalArgumentException unless the bytes are whole blocks of a window, or reach its end */
     public static void checkPart(long total, long from, int sizeBytes) {
-        long end = from + sizeBytes / Fingerprint.BYTES;
+        long end = from + sizeBytes / DeduplicationWindows.ID_BYTES;
         int block = DeduplicationWindows.BLOCK_IDS;
-        if (sizeBytes % Fingerprint.BYTES != 0
-                || sizeBytes > PART_IDS * Fingerprint.BYTES
+        if (sizeBytes % DeduplicationWindows.ID_BYTES != 0
+                || sizeBytes > PART_IDS * DeduplicationWindows.ID_BYTES
                 || from > total
                 || end > total
                 || from % block != 0
                 || (end != total && end % block != 0)) {
             throw new IllegalArgumentException("a part of a deduplication window has up to " + PART_IDS + " hashes of "
-                    + Fingerprint.BYTES + " bytes; it starts at a multiple of " + block
+                    + DeduplicationWindows.ID_BYTES + " bytes; it starts at a multiple of " + block
                     + ", and ends at one or at 'total'");
         }
     }

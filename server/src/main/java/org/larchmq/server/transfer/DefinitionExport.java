@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.journal.Fingerprint;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.message.Wildcards;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
@@ -71,11 +71,11 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
             } while (ImportPass.number(arguments, "from") > 0);
         }
         byte[] hashes = all.toByteArray();
-        int total = hashes.length / Fingerprint.BYTES;
+        int total = hashes.length / DeduplicationWindows.ID_BYTES;
         List<Definition> parts = new ArrayList<>();
         for (int from = 0; from < total; from += DeduplicationOperations.PART_IDS) {
             int end = Math.min(total, from + DeduplicationOperations.PART_IDS);
-            byte[] part = Arrays.copyOfRange(hashes, from * Fingerprint.BYTES, end * Fingerprint.BYTES);
+            byte[] part = Arrays.copyOfRange(hashes, from * DeduplicationWindows.ID_BYTES, end * DeduplicationWindows.ID_BYTES);
             parts.add(0, new Definition.Ids(address, total, from, Base64.getEncoder().encodeToString(part)));
         }
         return parts;

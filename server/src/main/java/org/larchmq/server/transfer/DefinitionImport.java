@@ -13,11 +13,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.journal.Fingerprint;
-import org.larchmq.broker.policy.SettingChanges;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
+import org.larchmq.broker.settings.DestinationRules;
 import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.state.DeduplicationWindows;
 import org.larchmq.server.json.Json;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.process.AdminClient;
@@ -73,7 +73,7 @@ final class DefinitionImport {
         Map<String, Object> arguments = ids.toLine();
         arguments.remove(Definition.FIELD);
         long added = ImportPass.number(client.call("destination remember", arguments), "count");
-        if (added < Base64.getDecoder().decode(ids.base64()).length / Fingerprint.BYTES
+        if (added < Base64.getDecoder().decode(ids.base64()).length / DeduplicationWindows.ID_BYTES
                 && withoutIds.add(ids.address())) {
             warnings.accept("Left out deduplication IDs of " + ids.address()
                     + ", whose window is in use or too small; a resend with one of them may be stored again");
@@ -129,8 +129,8 @@ final class DefinitionImport {
                     + ", which could delete data of " + endangered.get() + "; 'larchmq destination set' would apply it");
             return;
         }
-        if (runTimeValues().size() >= SettingChanges.MOST) {
-            throw new IllegalArgumentException("a broker takes " + SettingChanges.MOST
+        if (runTimeValues().size() >= DestinationRules.MAX_RUN_TIME_VALUES) {
+            throw new IllegalArgumentException("a broker takes " + DestinationRules.MAX_RUN_TIME_VALUES
                     + " run-time settings; start it with the configuration file of the exported broker");
         }
         if (wanted.isFallback() && addedSettings.stream().noneMatch(Setting::isFallback)) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.policy.LossPrevention;
 import org.larchmq.broker.settings.DestinationPattern;
 import org.larchmq.broker.settings.DestinationSettings;
+import org.larchmq.broker.settings.LossPrevention;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.process.AdminClient;
 import org.larchmq.server.transfer.Definition.Setting;
@@ -35,7 +35,7 @@ final class ExistingData {
 
     /** Returns a destination whose data the setting could delete, together with those that were added before it. */
     Optional<Address> endangeredBy(Setting wanted, List<Setting> added) throws IOException {
-        if (!LossPrevention.concerns(DestinationSettings.find(wanted.name()))) return Optional.empty();
+        if (!LossPrevention.SETTINGS.contains(DestinationSettings.find(wanted.name()))) return Optional.empty();
         DestinationPattern pattern = wanted.destinationPattern();
         for (Address address : holders()) {
             if (!pattern.matches(address.isTopic(), address.name()) || isOverridden(wanted, address)) continue;
@@ -46,7 +46,8 @@ final class ExistingData {
             }
             Map<String, String> after = new HashMap<>(before);
             after.put(wanted.name(), wanted.value());
-            if (LossPrevention.deletesData(address.isTopic(), before, after)) return Optional.of(address);
+            if (!new LossPrevention(before, after).settingsToKeep(address.isTopic()).isEmpty())
+                return Optional.of(address);
         }
         return Optional.empty();
     }

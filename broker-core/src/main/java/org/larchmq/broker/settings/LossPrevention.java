@@ -1,6 +1,5 @@
-package org.larchmq.broker.policy;
+package org.larchmq.broker.settings;
 
-import static java.util.Objects.requireNonNull;
 import static org.larchmq.broker.settings.DestinationSettings.DEDUPLICATION_WINDOW;
 import static org.larchmq.broker.settings.DestinationSettings.EXPIRY_QUEUE;
 import static org.larchmq.broker.settings.DestinationSettings.LIMIT_AGE;
@@ -12,21 +11,18 @@ import static org.larchmq.broker.settings.DestinationSettings.RETENTION_TIME;
 import static org.larchmq.broker.settings.DestinationSettings.TIME_TO_LIVE;
 import static org.larchmq.broker.settings.DestinationSettings.WHEN_FULL;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.broker.policy.DestinationPolicy.Effective;
-import org.larchmq.broker.settings.DestinationSetting;
 import org.larchmq.broker.settings.DestinationSettings.WhenFull;
 
 /** Compares two sets of values for one destination, and finds the changes that would delete data. */
 @NullMarked
 public final class LossPrevention {
     /** The settings that decide how long data is kept. */
-    static final List<DestinationSetting<?>> SETTINGS = List.of(
+    public static final List<DestinationSetting<?>> SETTINGS = List.of(
             RETENTION_TIME,
             RETENTION_SIZE,
             DEDUPLICATION_WINDOW,
@@ -37,45 +33,17 @@ public final class LossPrevention {
             LIMIT_AGE,
             WHEN_FULL);
 
-    private final Map<DestinationSetting<?>, Effective> former;
-    private final Map<DestinationSetting<?>, Effective> current;
+    private final Map<String, String> former;
+    private final Map<String, String> current;
 
-    LossPrevention(Map<DestinationSetting<?>, Effective> former, Map<DestinationSetting<?>, Effective> current) {
+    /** Both maps have the texts of settings by name. A missing one has its default. */
+    public LossPrevention(Map<String, String> former, Map<String, String> current) {
         this.former = former;
         this.current = current;
     }
 
-    /** Whether a change can delete data of a destination. Both maps have the texts of its settings by name. */
-    public static boolean deletesData(boolean isTopic, Map<String, String> before, Map<String, String> after) {
-        return !new LossPrevention(effective(before), effective(after))
-                .settingsToKeep(isTopic)
-                .isEmpty();
-    }
-
-    static boolean shortensRetention(List<Effective> before, List<Effective> after) {
-        return new LossPrevention(bySetting(before), bySetting(after)).shortensRetention();
-    }
-
-    private static Map<DestinationSetting<?>, Effective> bySetting(List<Effective> all) {
-        Map<DestinationSetting<?>, Effective> values = new HashMap<>();
-        all.forEach(each -> values.put(each.setting(), each));
-        return values;
-    }
-
-    /** Whether a setting decides how long data is kept. */
-    public static boolean concerns(DestinationSetting<?> setting) {
-        return SETTINGS.contains(setting);
-    }
-
-    private static Map<DestinationSetting<?>, Effective> effective(Map<String, String> texts) {
-        Map<DestinationSetting<?>, Effective> values = new HashMap<>();
-        for (DestinationSetting<?> setting : SETTINGS)
-            values.put(setting, new Effective(setting, texts.getOrDefault(setting.name(), setting.defaultText()), ""));
-        return values;
-    }
-
     /** Returns the settings that must keep their former values. */
-    Set<DestinationSetting<?>> settingsToKeep(boolean isTopic) {
+    public Set<DestinationSetting<?>> settingsToKeep(boolean isTopic) {
         Set<DestinationSetting<?>> kept = new HashSet<>();
         // none means unlimited in one retention setting but off in both, so they are kept as a pair
         if (shortensRetention()) {
@@ -92,11 +60,11 @@ public final class LossPrevention {
         return kept;
     }
 
-    private boolean shortensRetention() {
+    public boolean shortensRetention() {
         return retains(former) && (!retains(current) || shrinks(RETENTION_TIME) || shrinks(RETENTION_SIZE));
     }
 
-    private static boolean retains(Map<DestinationSetting<?>, Effective> values) {
+    private static boolean retains(Map<String, String> values) {
         return value(values, RETENTION_TIME) != NO_LIMIT || value(values, RETENTION_SIZE) != NO_LIMIT;
     }
 
@@ -104,7 +72,7 @@ public final class LossPrevention {
         return value(current, setting).longValue() < value(former, setting).longValue();
     }
 
-    private static <T> T value(Map<DestinationSetting<?>, Effective> values, DestinationSetting<T> setting) {
-        return setting.read(requireNonNull(values.get(setting)).text());
+    private static <T> T value(Map<String, String> values, DestinationSetting<T> setting) {
+        return setting.read(values.getOrDefault(setting.name(), setting.defaultText()));
     }
 }
