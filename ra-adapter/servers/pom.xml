@@ -119,7 +119,9 @@
             <configuration>
               <skip>${skip.wildfly}</skip>
               <reportNameSuffix>wildfly</reportNameSuffix>
-              <systemPropertyVariables><server>wildfly</server></systemPropertyVariables>
+              <!-- The tests mostly wait for recovery, and each WildFly has its own base directory and ports. -->
+              <forkCount>2</forkCount>
+              <systemPropertyVariables><server>wildfly</server><fork>-${surefire.forkNumber}</fork></systemPropertyVariables>
             </configuration>
           </execution>
           <execution>

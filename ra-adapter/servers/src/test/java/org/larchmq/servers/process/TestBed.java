@@ -17,7 +17,7 @@ public final class TestBed implements AutoCloseable {
     private final ApplicationServer server;
 
     private TestBed(String name, boolean hasGate) throws IOException {
-        directory = RUNS.resolve(BrokerProcess.IS_SHARDED ? name + "-shards" : name);
+        directory = RUNS.resolve(name + (BrokerProcess.IS_SHARDED ? "-shards" : System.getProperty("fork", "")));
         delete(directory);
         Files.createDirectories(directory);
         gate = new FrameGate();
