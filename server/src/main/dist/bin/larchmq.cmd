@@ -7,6 +7,7 @@ rem   LARCHMQ_LOG_LEVEL   DEBUG, INFO (default), WARN or ERROR
 setlocal EnableExtensions DisableDelayedExpansion
 
 for %%D in ("%~dp0..") do set "LARCHMQ_HOME=%%~fD"
+if not exist "%LARCHMQ_HOME%\lib\larchmq-server-*.jar" goto noJars
 
 set "java=java"
 if defined JAVA_HOME set java=%JAVA_HOME%\bin\java.exe
@@ -52,6 +53,10 @@ if exist "%classes%%kind%" set archive="-XX:SharedArchiveFile=%classes%%kind%"
 
 "%java%" %archive% "-Xlog:cds*=off" %defaults% %collector% %heap% %given% "-Dlarchmq.home=%LARCHMQ_HOME%" "-Dlarchmq.classes=%classes%" -cp "%larchmq_class_path%" org.larchmq.server.Main %*
 exit /b %ERRORLEVEL%
+
+:noJars
+echo larchmq: the jars of LarchMQ are not in "%LARCHMQ_HOME%\lib". Remedy: unpack the archive again, and run its bin\larchmq.cmd 1>&2
+exit /b 1
 
 :noJava
 echo larchmq: no Java found at "%java%". Remedy: install Java 17 or later, or set JAVA_HOME or LARCHMQ_JAVA 1>&2

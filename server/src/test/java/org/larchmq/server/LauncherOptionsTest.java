@@ -1,10 +1,13 @@
 package org.larchmq.server;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,11 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the launcher with echo in place of java, to see the JVM options that it chooses. */
+/** Runs the launcher with a script in place of java, which prints one argument per line. */
 @DisabledOnOs(OS.WINDOWS)
 class LauncherOptionsTest {
     private static final List<String> VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "LARCHMQ_JAVA_OPTS");
+    private static final String SERVER_JAR = "lib/larchmq-server-1.jar";
+
+    @TempDir
+    private Path root;
 
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
@@ -50,14 +57,60 @@ class LauncherOptionsTest {
                 .doesNotContain("/tools/*");
     }
 
-    private static String options(String command, String variable, String value) throws Exception {
-        var builder = new ProcessBuilder(("sh src/main/dist/bin/larchmq " + command).split(" "));
-        builder.redirectErrorStream(true);
+    @Test
+    void quotesGroupWordsAndNothingIsExpanded() throws Exception {
+        String given = "-XX:OnError='kill -9 %p' \t\"-Da=b  c\"\r\n-Db=$HOME;* -Dc=C:\\d -Dd=O'Brien\r";
+        assertThat(options("start", "LARCHMQ_JAVA_OPTS", given).lines())
+                .containsSequence("-XX:OnError=kill -9 %p", "-Da=b  c", "-Db=$HOME;*", "-Dc=C:\\d", "-Dd=O'Brien");
+    }
+
+    /** Compose files and Docker's --env-file pass the quotes on. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\"-Da=b -Xmx77m\"", "'-Da=b -Xmx77m'"})
+    void quotesAroundSeveralOptionsAreDropped(String given) throws Exception {
+        assertThat(options("start", "LARCHMQ_JAVA_OPTS", given).lines())
+                .containsSequence("-Da=b", "-Xmx77m")
+                .doesNotContain("-XX:MaxRAMPercentage=25");
+    }
+
+    @Test
+    void anInstallationThatJavaCannotLoadGetsARemedy() throws Exception {
+        assertThat(launch(install("a:b"), "status", Map.of(), 1)).contains("contains a colon", "Remedy");
+
+        Path copied = install("copied");
+        Files.delete(copied.resolve(SERVER_JAR));
+        assertThat(launch(copied, "status", Map.of(), 1)).contains(copied.toRealPath() + "/lib", "symbolic link");
+
+        Path overwritten = install("overwritten");
+        Files.createFile(overwritten.resolve("lib/larchmq-server-2.jar"));
+        assertThat(launch(overwritten, "status", Map.of(), 1)).contains("more than one release", "Remedy");
+    }
+
+    private Path install(String name) throws IOException {
+        Path home = root.resolve(name);
+        Files.createDirectories(home.resolve("bin"));
+        Files.createDirectories(home.resolve("lib"));
+        Files.copy(Path.of("src/main/dist/bin/larchmq"), home.resolve("bin/larchmq"), REPLACE_EXISTING);
+        Files.writeString(home.resolve(SERVER_JAR), "");
+        Path java = Files.writeString(home.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        return home;
+    }
+
+    private String options(String command, String variable, String value) throws Exception {
+        return launch(install("with space"), command, Map.of(variable, value), 0);
+    }
+
+    private static String launch(Path home, String command, Map<String, String> environment, int exitCode)
+            throws Exception {
+        var builder = new ProcessBuilder(("sh bin/larchmq " + command).split(" "));
+        builder.directory(home.toFile()).redirectErrorStream(true);
         VARIABLES.forEach(builder.environment()::remove);
-        builder.environment().putAll(Map.of("LARCHMQ_JAVA", "echo", variable, value));
+        builder.environment().put("LARCHMQ_JAVA", home.resolve("java").toString());
+        builder.environment().putAll(environment);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
         return output;
     }
 }
