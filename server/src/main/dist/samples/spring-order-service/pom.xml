@@ -16,7 +16,7 @@
     <repository>
       <id>larchmq</id>
       <!-- If you copy this project elsewhere, give the directory's full URL, such as file:///opt/larchmq/repository. -->
-      <url>${project.baseUri}../../repository</url>
+      <url>file:///${project.basedir}/../../repository</url>
     </repository>
   </repositories>
 
