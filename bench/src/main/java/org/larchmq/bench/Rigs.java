@@ -13,6 +13,6 @@ public final class Rigs {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new AllRigs()).addSubcommand(new PerfCommand());
+        return new CommandLine(new AllRigs()).setCommandName("rigs").addSubcommand(new PerfCommand());
     }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 /** The list of rigs, for the command line. */
 @Command(
-        name = "rigs",
+        name = "rig",
         hidden = true,
         mixinStandardHelpOptions = true,
         description = "Run fault-injection tests against real brokers. Exit code: 0 passed, 1 failed, 77 skipped.",

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import javax.naming.ConfigurationException;
 import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
@@ -104,7 +105,13 @@ final class ClientCommands {
                                 + " give either --data or those");
             }
             if (directory != null) return OwnerConnection.open(directory, JMSContext.CLIENT_ACKNOWLEDGE);
-            ConnectionFactory factory = connectionFactory(urlOrDefault());
+            ConnectionFactory factory;
+            try {
+                factory = connectionFactory(urlOrDefault());
+            } catch (ConfigurationException e) {
+                Throwable reason = Objects.requireNonNullElse(e.getRootCause(), e);
+                throw new CommandException(ExitCodes.USAGE, "--url: " + reason.getMessage(), e);
+            }
             if (user == null) return factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
             return factory.createContext(user, Prompts.password(user), JMSContext.CLIENT_ACKNOWLEDGE);
         }

@@ -2,8 +2,8 @@ package org.larchmq.server.cli;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The commands by name. Picocli reads every annotation of a command that is added to the command line, which for all of
@@ -86,46 +86,45 @@ final class Commands {
     static void addTo(CommandLine root, String... arguments) {
         boolean isNamed = arguments.length > 0 && NAMES.contains(arguments[0]);
         List<String> needed = isNamed ? List.of(arguments[0]) : NAMES;
-        for (String name : needed) create(name, arguments).ifPresent(command -> root.addSubcommand(name, command));
+        for (String name : needed) root.addSubcommand(name, create(name, arguments));
     }
 
-    private static Optional<Object> create(String name, String... arguments) {
-        if (name.equals("status") && PortStatusCommand.isSelectedBy(arguments))
-            return Optional.of(new PortStatusCommand());
+    private static Object create(String name, String... arguments) {
+        if (name.equals("status") && PortStatusCommand.isSelectedBy(arguments)) return new PortStatusCommand();
         return switch (name) {
-            case "start" -> Optional.of(new StartCommand());
-            case "stop" -> Optional.of(new StopCommand());
-            case "top" -> Optional.of(new TopCommand());
-            case "queue" -> Optional.of(ShortCommands.queue());
-            case "topic" -> Optional.of(ShortCommands.topic());
-            case "dead" -> Optional.of(ShortCommands.dead());
-            case "cluster" -> Optional.of(cluster());
-            case "send" -> Optional.of(new ClientCommands.Send());
-            case "receive" -> Optional.of(new ClientCommands.Receive());
-            case "export" -> Optional.of(new ExportCommand());
-            case "import" -> Optional.of(new ImportCommand());
-            case "sql" -> Optional.of(new SqlCommand());
-            case "backup" -> Optional.of(new BackupCommand());
-            case "context" -> Optional.of(new ContextCommand());
-            case "config" -> Optional.of(new ConfigCommand());
-            case "user" -> Optional.of(new UserCommand());
+            case "start" -> new StartCommand();
+            case "stop" -> new StopCommand();
+            case "top" -> new TopCommand();
+            case "queue" -> ShortCommands.queue();
+            case "topic" -> ShortCommands.topic();
+            case "dead" -> ShortCommands.dead();
+            case "cluster" -> cluster();
+            case "send" -> new ClientCommands.Send();
+            case "receive" -> new ClientCommands.Receive();
+            case "export" -> new ExportCommand();
+            case "import" -> new ImportCommand();
+            case "sql" -> new SqlCommand();
+            case "backup" -> new BackupCommand();
+            case "context" -> new ContextCommand();
+            case "config" -> new ConfigCommand();
+            case "user" -> new UserCommand();
             case "accesskey" ->
-                Optional.of(OperationCommand.named(
-                        name, "Create, list and delete the access keys of RocketMQ clients.", arguments));
-            case "role" -> Optional.of(new RoleCommand());
-            case "permission" -> Optional.of(new PermissionCommand());
+                OperationCommand.named(
+                        name, "Create, list and delete the access keys of RocketMQ clients.", arguments);
+            case "role" -> new RoleCommand();
+            case "permission" -> new PermissionCommand();
             case "tls" ->
-                Optional.of(GroupCommand.empty(name, "Generate TLS certificates for testing.")
-                        .addSubcommand("self-signed", new SelfSignedCommand()));
-            case "verify" -> Optional.of(new VerifyCommand());
-            case "repair" -> Optional.of(new RepairCommand());
-            case "upgrade" -> Optional.of(new UpgradeCommand());
-            case "quickstart" -> Optional.of(new QuickstartCommand());
-            case "share-classes" -> Optional.of(new ShareClassesCommand());
-            case "completion" -> Optional.of(new CompletionCommand());
-            case "perf" -> ofBench("org.larchmq.bench.perf.PerfCommand");
-            case "rig" -> ofBench("org.larchmq.bench.rig.AllRigs");
-            default -> Optional.of(OperationCommand.named(name, GROUPS.get(name), arguments));
+                GroupCommand.empty(name, "Generate TLS certificates for testing.")
+                        .addSubcommand("self-signed", new SelfSignedCommand());
+            case "verify" -> new VerifyCommand();
+            case "repair" -> new RepairCommand();
+            case "upgrade" -> new UpgradeCommand();
+            case "quickstart" -> new QuickstartCommand();
+            case "share-classes" -> new ShareClassesCommand();
+            case "completion" -> new CompletionCommand();
+            case "perf" -> ofBench(name, "org.larchmq.bench.perf.PerfCommand");
+            case "rig" -> ofBench(name, "org.larchmq.bench.rig.AllRigs");
+            default -> OperationCommand.named(name, GROUPS.get(name), arguments);
         };
     }
 
@@ -143,12 +142,25 @@ final class Commands {
                 .addSubcommand("recover", new ClusterRecoverCommand());
     }
 
-    /** Empty in a server without the bench module, which calls such a command unknown. */
-    private static Optional<Object> ofBench(String className) {
+    private static Object ofBench(String name, String className) {
         try {
-            return Optional.of(Class.forName(className).getDeclaredConstructor().newInstance());
+            return Class.forName(className).getDeclaredConstructor().newInstance();
         } catch (ReflectiveOperationException | LinkageError e) {
-            return Optional.empty();
+            return withoutTools(name, e);
         }
+    }
+
+    /** Takes the place of a command whose jars have been deleted, and says so whatever the arguments are. */
+    private static CommandLine withoutTools(String name, Throwable cause) {
+        Runnable refusal = () -> {
+            throw new CommandException(
+                    ExitCodes.FAILED,
+                    "'" + name + "' needs the jars in tools/. Remedy: restore that directory from the archive",
+                    cause);
+        };
+        CommandSpec spec = CommandSpec.wrapWithoutInspection(refusal).name(name);
+        spec.usageMessage().hidden(true);
+        spec.parser().unmatchedArgumentsAllowed(true);
+        return new CommandLine(spec);
     }
 }

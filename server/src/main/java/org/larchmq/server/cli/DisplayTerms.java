@@ -48,6 +48,7 @@ final class DisplayTerms {
             entry("that wait for a turn of the loop", "waiting for the event loop"),
             entry("that wait for a turn", "waiting for the event loop"),
             entry("addresses whose logins are delayed", "addresses with throttled logins"),
+            entry("their connections keep dropping", "addresses whose connections break too often"),
             entry("branches of distributed transactions", "XA branches"),
             entry("open objects of connections", "memory of sessions, consumers and XA work"),
             entry("selector work of this turn", "selector work in this event loop iteration"),

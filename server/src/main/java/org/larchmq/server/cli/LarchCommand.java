@@ -3,8 +3,10 @@ package org.larchmq.server.cli;
 import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Stack;
 import org.larchmq.broker.settings.EditDistance;
 import org.larchmq.server.config.ConfigException;
 import org.larchmq.server.monitor.AdminException;
@@ -38,11 +40,20 @@ public final class LarchCommand implements Runnable {
         LarchCommand root = new LarchCommand();
         CommandLine commandLine = new CommandLine(root);
         Commands.addTo(commandLine, arguments);
-        commandLine.getCommandSpec().preprocessor(new DeprecatedSyntax());
+        commandLine.getCommandSpec().preprocessor((stack, command, argument, info) -> {
+            turnHelpAndVersionIntoOptions(stack);
+            return new DeprecatedSyntax().preprocess(stack, command, argument, info);
+        });
         commandLine.setExpandAtFiles(false); // a name or a text may begin with @
         commandLine.setParameterExceptionHandler(LarchCommand::wrongArguments);
         commandLine.setExecutionExceptionHandler(root::failed);
         return commandLine;
+    }
+
+    /** @param arguments in reverse order, as picocli keeps them */
+    private static void turnHelpAndVersionIntoOptions(Stack<String> arguments) {
+        if (!arguments.isEmpty() && Set.of("help", "version").contains(arguments.peek()))
+            arguments.add(0, "--" + arguments.pop());
     }
 
     /** False after a command that only asks a broker over HTTP. It has no log, and closing one would first start it. */
@@ -106,7 +117,9 @@ public final class LarchCommand implements Runnable {
         if (!(e instanceof CommandLine.UnmatchedArgumentException mistake)) return Optional.empty();
         String word = mistake.getUnmatched().get(0);
         if (word.startsWith("-")) return Optional.empty();
-        return nearest(word, e.getCommandLine().getSubcommands().keySet());
+        var listed = new LinkedHashMap<>(e.getCommandLine().getSubcommands());
+        listed.values().removeIf(each -> each.getCommandSpec().usageMessage().hidden());
+        return nearest(word, listed.keySet());
     }
 
     private static Optional<String> nearest(String word, Set<String> names) {

@@ -41,8 +41,8 @@ final class SelfSignedCommand implements Callable<Integer> {
         TlsFiles made = SelfSigned.write(directory.toAbsolutePath().normalize(), names, DAYS);
         PrintWriter out = spec.commandLine().getOut();
         out.println("Generated a certificate for " + String.join(", ", names) + ", valid for " + DAYS + " days");
-        out.println(
-                "Broker:  larchmq start --set tls.certificate=" + made.certificate() + " --set tls.key=" + made.key());
+        out.println("Broker:  larchmq start --data DIR --set tls.certificate=" + made.certificate() + " --set tls.key="
+                + made.key());
         out.println("Clients: tls://" + names.get(0) + "?trust=" + made.certificate());
         return ExitCodes.OK;
     }

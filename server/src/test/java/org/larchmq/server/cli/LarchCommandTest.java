@@ -18,6 +18,7 @@ import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.security.UsersFile;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 class LarchCommandTest {
     @TempDir
@@ -52,6 +53,7 @@ class LarchCommandTest {
                 "destination set queue://a ordering --data d | 2 | VALUE",
                 "destination set queue://a ordering key --data no-such | 3 | no broker is running on no-such",
                 "strat                                     | 2 | did you mean 'larchmq start'?",
+                "send orders x --url 127.0.0.1:1           | 2 | larchmq: --url: broker URI '127.0.0.1:1'",
                 "''                                        | 2 | a command is missing",
                 "stop --data no-such-directory             | 3 | no broker is running on no-such-directory",
                 "status --data no-such-directory           | 3 | no broker is running on no-such-directory",
@@ -102,6 +104,29 @@ class LarchCommandTest {
                         "quickstart");
         assertThat(execute("--version")).isZero();
         assertThat(out.toString()).contains("LarchMQ ").contains("on Java");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "help, Usage: larchmq [",
+        "help start, Usage: larchmq start",
+        "help message move, Usage: larchmq message move",
+        "version, LarchMQ "
+    })
+    void helpAndVersionAreAlsoCommands(String arguments, String beginning) {
+        assertThat(execute(arguments.split(" "))).as("%s", err).isZero();
+        assertThat(out.toString()).startsWith(beginning);
+    }
+
+    @Test
+    void aHiddenCommandIsNotSuggested() {
+        CommandLine commandLine = LarchCommand.commandLine().setErr(new PrintWriter(err, true));
+        CommandSpec hidden = CommandSpec.create();
+        hidden.usageMessage().hidden(true);
+        commandLine.addSubcommand("zzzzz", hidden);
+
+        assertThat(commandLine.execute("zzzzy")).isEqualTo(ExitCodes.USAGE);
+        assertThat(err.toString()).contains("there is no command 'zzzzy'").doesNotContain("did you mean");
     }
 
     @Test

@@ -100,6 +100,19 @@ class UnpackedDistributionIT {
 
     @Test
     @Tag("slow")
+    void theRigsHaveTheirOwnHelpAndNeedTheTools() throws Exception {
+        assertThat(output("rig", "--help")).first().asString().startsWith("Usage: larchmq rig [");
+        Path aside = Files.move(home.resolve("tools"), directory.resolve("tools"));
+        try (LarchProcess perf = larchmq("perf", "--rate", "1", "--help")) {
+            assertThat(perf.awaitExit()).isEqualTo(1);
+            perf.awaitError("'perf' needs the jars in tools/");
+        } finally {
+            Files.move(aside, home.resolve("tools"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void theLoadGeneratorRuns() throws Exception {
         try (LarchProcess broker = larchmq("start", "--data", "data", "--port", "0")) {
             String url = "tcp://127.0.0.1:" + broker.awaitReady();
