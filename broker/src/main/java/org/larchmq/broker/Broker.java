@@ -250,7 +250,7 @@ public final class Broker implements AutoCloseable {
             throw new BrokerStartException(
                     "the data directory " + settings.dataDirectory()
                             + " belongs to a cluster member and cannot run standalone. Remedy: start it with --cluster and"
-                            + " the name of that cluster",
+                            + " the name of that cluster, or with the --config file that it had before",
                     null);
         }
         directory.upgradeFormat();

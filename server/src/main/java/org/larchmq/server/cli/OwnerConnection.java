@@ -6,15 +6,18 @@ import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import javax.naming.NamingException;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.Caller;
 import org.larchmq.cluster.member.Directory;
 import org.larchmq.scram.ScramVerifier;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.monitor.AdminException;
 import org.larchmq.server.operation.ShardFields;
 import org.larchmq.server.process.AdminClient;
@@ -27,6 +30,9 @@ import org.larchmq.tls.TlsFiles;
 /** Connects a messaging client as the owner of a data directory, also to destinations that other brokers serve. */
 @NullMarked
 final class OwnerConnection {
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(10);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
     private OwnerConnection() {}
 
     static JMSContext open(Path directory, int sessionMode) throws IOException, NamingException {
@@ -39,13 +45,26 @@ final class OwnerConnection {
         // 256 random bits cannot be guessed, so a costly hash would only delay the command
         String verifier =
                 ScramVerifier.of(password, ScramVerifier.MIN_ITERATIONS).text();
-        Object tlsAddress = AdminClient.of(local)
-                .call("connection admit", Map.of("id", id, "verifier", verifier))
-                .get("tlsAddress");
+        Object tlsAddress = admit(local, id, verifier).get("tlsAddress");
         // with TLS, the other brokers' plaintext ports are on their own loopback
         TlsFiles tls = Directory.tlsOf(directory);
         String url = tls == null || "".equals(tlsAddress) ? local.address() : "tls://" + tlsAddress + options(tls);
         return ClientCommands.connectionFactory(url).createContext(OwnerLogins.PREFIX + id, password, sessionMode);
+    }
+
+    /** Creates the temporary login. That needs a leader, so it waits for an election that is in progress. */
+    private static Map<String, Object> admit(RunningBroker local, String id, String verifier) throws IOException {
+        AdminClient admin = AdminClient.of(local);
+        long deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
+        while (true) {
+            try {
+                return admin.call("connection admit", Map.of("id", id, "verifier", verifier));
+            } catch (AdminException e) {
+                boolean mayPass = e.error() == AdminError.NOT_LEADER || e.error() == AdminError.NOT_READY;
+                if (!mayPass || System.nanoTime() - deadline >= 0) throw e;
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+            }
+        }
     }
 
     /** False also if the broker cannot be asked; its own secret is then tried. */

@@ -1,5 +1,6 @@
 package org.larchmq.server.cli;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.larchmq.broker.BrokerStartException;
@@ -8,6 +9,7 @@ import org.larchmq.cluster.member.ClusterSettings;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.process.Administration;
 import org.larchmq.server.process.BrokerProcess;
+import org.larchmq.server.process.RunningBroker;
 import org.larchmq.server.security.InitialUser;
 import org.larchmq.server.security.LocalSecret;
 import org.larchmq.server.security.Security;
@@ -20,8 +22,9 @@ import picocli.CommandLine.Spec;
         name = "start",
         description = {
             "Run a broker in the foreground until SIGTERM or Ctrl-C.",
-            "Prints 'LarchMQ ready on tcp://HOST:PORT' when clients can connect. JVM options come from the"
-                    + " environment variable LARCHMQ_JAVA_OPTS."
+            "Prints 'LarchMQ ready on tcp://HOST:PORT' when clients can connect. In a cluster of several voters, they"
+                    + " may then still have to wait for an election. JVM options come from the environment variable"
+                    + " LARCHMQ_JAVA_OPTS."
         },
         mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
@@ -42,6 +45,7 @@ final class StartCommand implements Callable<Integer> {
         Configuration configuration = settings.load(cluster.settings());
         Optional<ClusterSettings> member = cluster.of(configuration);
         data.usable();
+        refuseSecondStart();
         try {
             InitialUser.create(configuration.usersFile(data.directory()), System.getenv());
         } catch (IllegalArgumentException e) {
@@ -64,5 +68,20 @@ final class StartCommand implements Callable<Integer> {
         } catch (BrokerStartException e) {
             throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
         }
+    }
+
+    /** A second start of the same broker would fail at its port, with the useless remedy of choosing another one. */
+    private void refuseSecondStart() {
+        Optional<RunningBroker> running;
+        try {
+            running = RunningBroker.read(data.directory());
+        } catch (IOException e) {
+            return; // the start replaces the file, or fails at the lock
+        }
+        if (running.isEmpty() || !BrokerTarget.isLocked(data.directory())) return;
+        throw new CommandException(
+                ExitCodes.FAILED,
+                "a broker is already running on " + data.directory() + ", as process "
+                        + running.get().pid() + ". Remedy: stop it with 'larchmq stop', or choose another --data");
     }
 }

@@ -1,5 +1,6 @@
 package org.larchmq.server.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,6 +13,8 @@ import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.BrokerSettings.Flush;
 import org.larchmq.server.config.Configuration;
 import org.larchmq.server.config.Origin;
+import org.larchmq.server.output.LogConfigurator;
+import org.larchmq.store.catalog.DataDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +27,10 @@ final class StartReport {
     static void log(Configuration configuration, BrokerSettings settings, Path usersFile) {
         logProcess();
         for (String warning : configuration.warnings()) LOG.warn("LMQ419 {}", warning);
+        LogConfigurator.problems(System.getenv()).forEach(problem -> LOG.warn("LMQ314 {}", problem));
         logDurability(settings);
+        if (!Files.exists(settings.dataDirectory().resolve(DataDirectory.COMMIT_LOG)))
+            LOG.info("The data directory is new: it has no commit log yet");
         if (configuration.cluster(true).isEmpty()) logUsers(configuration, settings, usersFile);
         else LOG.info("Users and permissions are in the cluster's log; a new cluster begins with {}", usersFile);
         LOG.info(

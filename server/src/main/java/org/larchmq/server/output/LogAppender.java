@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final long MOST_BYTES = 4 << 20;
     private static final long LONGEST_FLUSH_MILLIS = 2_000;
-    private static final boolean IS_JSON = "json".equalsIgnoreCase(System.getenv("LARCHMQ_LOG_FORMAT"));
+    private static final boolean IS_JSON = "json".equalsIgnoreCase(System.getenv(LogConfigurator.FORMAT_VARIABLE));
 
     /** Writes to the file descriptor itself: System.err has a lock that a full pipe would keep from everybody else. */
     private final BoundedOutput output = new BoundedOutput(

@@ -6,6 +6,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Sends the log to {@link LogAppender}; logback finds this class as a service. Configured in Java because reading
@@ -14,6 +17,19 @@ import ch.qos.logback.core.spi.ContextAwareBase;
  */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
     private static final String LEVEL_VARIABLE = "LARCHMQ_LOG_LEVEL";
+    static final String FORMAT_VARIABLE = "LARCHMQ_LOG_FORMAT";
+
+    /** Describes the values of the log's variables that have no effect. */
+    public static List<String> problems(Map<String, String> environment) {
+        List<String> problems = new ArrayList<>();
+        String level = environment.getOrDefault(LEVEL_VARIABLE, "");
+        if (!level.isEmpty() && Level.toLevel(level, null) == null)
+            problems.add(LEVEL_VARIABLE + " is '" + level + "', so INFO applies. Remedy: use DEBUG, INFO, WARN or ERROR");
+        String format = environment.getOrDefault(FORMAT_VARIABLE, "");
+        if (!format.matches("(?i)|json|text"))
+            problems.add(FORMAT_VARIABLE + " is '" + format + "', so text is written. Remedy: use json or text");
+        return problems;
+    }
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.BrokerStartException;
@@ -37,6 +38,8 @@ public final class BrokerProcess {
     /** A broker that has failed has nothing left to store. */
     private static final int END_AFTER_FAILURE_SECONDS = 30;
 
+    private static final int OWN_ELECTION_SECONDS = 15;
+    private static final long ELECTION_POLL_MILLIS = 20;
     private static final long MOST_OUTPUT_BYTES = 64 << 10;
     private static final long STOP_REQUEST_POLL_MILLIS = 500;
     private static final long LONGEST_FLUSH_MILLIS = 2_000;
@@ -137,9 +140,11 @@ public final class BrokerProcess {
     private void serve(Broker broker) {
         RunningBroker here = here(broker.port());
         leaveFile(here);
-        say("LarchMQ ready on " + here.address());
         try {
-            awaitEnd(CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure()), here);
+            CompletableFuture<?> end = CompletableFuture.anyOf(stopAsked, broker.removed(), broker.failure());
+            awaitOwnElection(broker, end);
+            say("LarchMQ ready on " + here.address());
+            awaitEnd(end, here);
             String removed = broker.removed().getNow("");
             if (removed.isEmpty()) LOG.info("Stopping");
             else LOG.warn("LMQ307 This broker is stopping: {}", removed);
@@ -155,6 +160,28 @@ public final class BrokerProcess {
         administration.close();
         say(exitCode.get() == 0 ? "LarchMQ stopped" : "LarchMQ stopped after a failure; its log says why");
         closeOutputs();
+    }
+
+    /**
+     * The only voter of a cluster elects itself about two seconds after it has started, and scripts use it as soon as it
+     * says that it is ready. With more voters the line must not wait, because a script may start the next one only then.
+     */
+    private static void awaitOwnElection(Broker broker, CompletableFuture<?> end) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OWN_ELECTION_SECONDS);
+        try {
+            while (!end.isDone() && System.nanoTime() - deadline < 0) {
+                boolean isPending = broker.inspection()
+                        .cluster()
+                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+                        .filter(status -> status.voters() == 1 && status.self().isVoter())
+                        .filter(status -> broker.inspection().administrator().isEmpty())
+                        .isPresent();
+                if (!isPending) return;
+                Thread.sleep(ELECTION_POLL_MILLIS);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("The state of the cluster is unknown", e);
+        }
     }
 
     private void awaitEnd(CompletableFuture<?> end, RunningBroker here)

@@ -43,6 +43,18 @@ class RefusedStartTest {
     }
 
     @Test
+    void aSecondStartNamesTheRunningBrokerAndNotItsPort() throws Exception {
+        try (AdministeredBroker first = new AdministeredBroker(data).start()) {
+            for (int port : new int[] {first.port(), 0}) {
+                Ran ran = start(data, "--port=" + port);
+                assertRefused(ran, "a broker is already running on " + data);
+                assertThat(ran.exitCode()).isEqualTo(ExitCodes.FAILED);
+            }
+            assertThat(first.larchmq("status").exitCode()).isZero();
+        }
+    }
+
+    @Test
     void anAddressThatIsNotLoopbackIsRefused() {
         Ran ran = start(data, "--port=0", "--host=0.0.0.0");
         assertRefused(ran, "0.0.0.0");
