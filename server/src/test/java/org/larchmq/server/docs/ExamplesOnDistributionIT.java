@@ -64,6 +64,21 @@ class ExamplesOnDistributionIT {
     }
 
     @Test
+    void theReadmesProgramRunsInTheManualsModule() throws Exception {
+        Matcher module = Pattern.compile("(?s)module shop \\{.*?}")
+                .matcher(Files.readString(home.resolve("docs/develop/java-client.md")));
+        assertThat(module.find()).isTrue();
+        Files.writeString(home.resolve("module-info.java"), module.group());
+        startBroker("bin/larchmq start --data data");
+        for (Page.Block block : Page.read(home.resolve("README.md")).blocks()) {
+            if (block.language().equals("java")) save("package shop; " + withPort(block.code()));
+        }
+        run("javac -p client -d classes module-info.java Hello.java");
+        run("java -p client:classes -m shop/shop.Hello");
+        assertThat(output).contains("Hello, larch");
+    }
+
+    @Test
     void theLauncherOfACheckoutRunsTheBuiltDistribution() throws Exception {
         run("'" + Checkout.ROOT.resolve("larchmq") + "' --version");
         assertThat(output).contains("LarchMQ " + Archive.VERSION);
