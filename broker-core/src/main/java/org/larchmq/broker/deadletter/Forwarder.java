@@ -281,7 +281,8 @@ public final class Forwarder {
             throw new ProtocolException(
                     ErrorCode.SUBSCRIPTION_UNKNOWN,
                     "the subscription of topic '" + trail.originName()
-                            + "' that dead-lettered the message was not durable; move the message to a queue instead");
+                            + "' that dead-lettered the message was not durable, or an import could not identify it;"
+                            + " move the message to a queue instead");
         }
         Destination origin = state.find(trail.originKind().isTopic(), trail.originName());
         if (origin != null) return new Target(origin, 0);
