@@ -157,7 +157,18 @@ public final class BranchHoldings {
     }
 
     /**
-     * The branch was not prepared and is rolled back, or lost with a connection: everything goes back, as if its consumers
+     * The branch was not prepared and its work has failed: each message counts an attempt, as in a local transaction. Can be called
+     * again as {@link #giveBackLost}.
+     */
+    public void giveBackFailed() {
+        closeResumedGroups();
+        if (givingBack == null) givingBack = new GivingBack(dispatcher, redeliveries, logged, GivingBack.How.COUNTED);
+        givingBack.run();
+        giveBackSoft();
+    }
+
+    /**
+     * The branch was not prepared and is taken from its application, or lost with a connection: everything goes back, as if its consumers
      * still held it. The last message of each of them counts as an attempt, the others are only flagged ({@link
      * Redeliveries#giveBackAll}). When the log has no room this throws, and goes on where it was when it is called again.
      */

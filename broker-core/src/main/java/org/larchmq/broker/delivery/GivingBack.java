@@ -27,6 +27,8 @@ public final class GivingBack {
     public enum How {
         /** An attempt that counts, which the log says already. */
         COUNTED_IN_THE_LOG,
+        /** An attempt that counts, and has yet to be logged. */
+        COUNTED,
         /** No attempt: an application may have seen it, which is only flagged. */
         FLAGGED
     }
@@ -52,9 +54,10 @@ public final class GivingBack {
         for (; range < ranges.size(); range++) {
             Subscription subscription = dispatcher.state().durableSubscription(holds.subscriptionId());
             if (subscription == null) return;
-            if (how == How.FLAGGED && range == writtenRanges) {
+            if (how != How.COUNTED_IN_THE_LOG && range == writtenRanges) {
                 OffsetRanges next = ranges.slice(range, RANGES_AT_ONCE);
-                Returned.appendTo(dispatcher.journal(), holds.subscriptionId(), holds.priority(), next, false);
+                Returned.appendTo(
+                        dispatcher.journal(), holds.subscriptionId(), holds.priority(), next, how == How.COUNTED);
                 writtenRanges += next.size();
             }
             for (; done < ranges.count(range); done++) {

@@ -84,11 +84,20 @@ final class OpenBranches {
 
     /** Everything goes back at once; that it is rolled back is remembered while somebody may still work for it. */
     void rollBack(OpenBranch branch, String because) {
+        rollBack(branch, because, branch.holdings::giveBackFailed);
+    }
+
+    /** Rolls back a branch whose work has not failed, so that its messages need not all count an attempt. */
+    private void abandon(OpenBranch branch, String because) {
+        rollBack(branch, because, branch.holdings::giveBackLost);
+    }
+
+    private void rollBack(OpenBranch branch, String because, Runnable giveBack) {
         if (branch.isRolledBack()) return;
         branch.rolledBackBecause = "branch " + branch.id + " is rolled back: " + because;
         branch.staged.discard();
         if (branch.staged.isStarted()) room.forgetStaged(branch.staged);
-        returns.owe(branch.holdings.logged(), branch.holdings::giveBackLost);
+        returns.owe(branch.holdings.logged(), giveBack);
         cycle.schedule();
     }
 
@@ -105,7 +114,7 @@ final class OpenBranches {
     void ended(SessionTransactions session) {
         for (OpenBranch branch : List.copyOf(session.branches)) {
             if (!branch.remove(session)) continue;
-            rollBack(branch, "an associated connection closed before it was prepared");
+            abandon(branch, "an associated connection closed before it was prepared");
             if (!branch.hasParticipants()) forget(branch);
         }
         session.branches.clear();
@@ -131,7 +140,7 @@ final class OpenBranches {
         for (BranchSource source : sources) {
             if (branch.isRolledBack()) return;
             if (!source.isForbidden()) continue;
-            rollBack(
+            abandon(
                     branch,
                     "its user has lost the permission 'consume' on " + source.destination()
                             + ", so that the messages go to other consumers; ask an administrator for it");
@@ -182,7 +191,7 @@ final class OpenBranches {
                 LOG.warn(
                         "LMQ204 Branch {} is rolled back: it is idle or long-running, and disk space is low",
                         branch.id);
-                rollBack(branch, because);
+                abandon(branch, because);
             } else {
                 others = true;
             }

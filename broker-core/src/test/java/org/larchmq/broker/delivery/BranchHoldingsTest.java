@@ -97,6 +97,20 @@ class BranchHoldingsTest {
         assertThat(fixture.receive("orders")).hasSize(5).allMatch(each -> each.endsWith("x2"));
     }
 
+    @Test
+    void eachMessageOfAFailedBranchIsOneAttemptAlsoIfTheLogWasFull() {
+        takeOver(5);
+        leave();
+        fixture.fillTheLog();
+        assertThatThrownBy(holdings::giveBackFailed).isInstanceOf(StoreException.class);
+        fixture.makeRoom();
+        holdings.giveBackFailed();
+
+        for (int offset = 0; offset < 3; offset++) assertThat(orders.logged(4).attempts(offset)).isOne();
+        for (int offset = 0; offset < 2; offset++) assertThat(orders.inMemory(4).attempts(offset)).isOne();
+        assertThat(fixture.receive("orders")).containsExactly("1x2", "2x2", "3x2", "4x2", "5x2");
+    }
+
     /** A prepared branch is rolled back: what the log does not name was tried as well. */
     @Test
     void eachMessageInMemoryOfAPreparedBranchWasAnAttempt() {

@@ -345,7 +345,7 @@ class HandOutHistoryTest {
             comeBackSeen(receiver.held());
             receivers.remove(receiver);
         }
-        for (Branch branch : List.copyOf(open)) if (branch.client == client) rollBack(branch);
+        for (Branch branch : List.copyOf(open)) if (branch.client == client) lose(branch);
         clients.remove(client);
         client.disconnect();
     }
@@ -396,7 +396,9 @@ class HandOutHistoryTest {
             queue.settle(branch.holds);
             branch.client.commitBranch(branch.id, true, reply -> {});
         } else if (how == 1) {
-            rollBack(branch);
+            open.remove(branch);
+            branch.holds.forEach(queue::attemptFailed);
+            Expected.comeBack(branch.holds);
             branch.client.rollbackBranch(branch.id, reply -> {});
         } else {
             open.remove(branch);
@@ -406,7 +408,7 @@ class HandOutHistoryTest {
     }
 
     /** What its consumer received last was an attempt; the rest may have been seen. */
-    private void rollBack(Branch branch) {
+    private void lose(Branch branch) {
         open.remove(branch);
         for (Message message : branch.holds) {
             if (message == branch.last) queue.attemptFailed(message);
