@@ -163,8 +163,7 @@ final class ShardSide {
             in.end();
             answerPing(sentAt);
         } else if (open == null) {
-            boolean isHarmless = type == FrameType.PRODUCER || type == FrameType.PRODUCER_CLOSED;
-            if (!isHarmless) throw ProtocolException.malformed("a request after the end of the session");
+            return true; // a client's background threads can still write after its CLOSE, which must be answered
         } else if (type == FrameType.SET_CLIENT_ID) {
             setClientId(new ByteReader().reset(bytes, from, to));
         } else {

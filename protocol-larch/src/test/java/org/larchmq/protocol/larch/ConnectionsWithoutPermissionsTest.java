@@ -44,6 +44,7 @@ import org.larchmq.wire.ClusterView;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.Protocol;
+import org.larchmq.wire.RouteFrames;
 
 /** Alice has a permission; Eve can log in, and has none. */
 class ConnectionsWithoutPermissionsTest {
@@ -199,6 +200,24 @@ class ConnectionsWithoutPermissionsTest {
         }
         assertThat(lastSession.get()).isNull();
         assertThat(eve.isOpen()).isTrue();
+    }
+
+    /** A client's background threads, such as the one that confirms routes, can write while another one closes. */
+    @Test
+    void framesThatFollowCloseAreIgnored() {
+        EmbeddedChannel alice = connect("alice");
+        ByteWriter out = new ByteWriter(64);
+        int mark = FrameType.CLOSE.begin(out);
+        FrameType.end(out.putInt(1), mark);
+        RouteFrames.encodeConfirm(1, out);
+        mark = FrameType.ASK.begin(out);
+        FrameType.end(out.putInt(1), mark);
+
+        onShard(() -> alice.writeInbound(Unpooled.wrappedBuffer(out.toByteArray())));
+        onShard(alice::runPendingTasks);
+        onShard(broker::run);
+
+        assertThat(alice.isOpen()).isTrue();
     }
 
     private void sendPart(EmbeddedChannel channel, int bytes) {
