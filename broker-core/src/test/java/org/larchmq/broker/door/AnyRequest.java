@@ -86,6 +86,8 @@ final class AnyRequest {
         CREDIT,
         WAIT,
         DRAIN,
+        REVOKE_CREDIT,
+        RECLAIM,
         OPEN_BROWSER,
         BROWSE,
         UNSUBSCRIBE,
@@ -110,7 +112,7 @@ final class AnyRequest {
         LEAVE
     }
 
-    private static final Verb[] USUAL = {Verb.SEND, Verb.CONSUME, Verb.ACKNOWLEDGE, Verb.GIVE_BACK};
+    private static final Verb[] USUAL = {Verb.SEND, Verb.CONSUME, Verb.ACKNOWLEDGE, Verb.GIVE_BACK, Verb.RECLAIM};
     private static final DestinationKind[] KINDS = {
         DestinationKind.QUEUE,
         DestinationKind.QUEUE,
@@ -149,6 +151,8 @@ final class AnyRequest {
             case CREDIT -> session.credit(small(), (int) number(), (int) number());
             case WAIT -> session.applicationWaits(small());
             case DRAIN -> session.drain(request(), small(), random.nextBoolean());
+            case REVOKE_CREDIT -> session.revokeCredit(request(), small());
+            case RECLAIM -> reclaim();
             case OPEN_BROWSER -> session.openBrowser(request(), small(), source());
             case BROWSE -> session.browse(request(), small(), (int) number(), (int) number());
             case UNSUBSCRIBE -> session.unsubscribe(request(), one(NAMES));
@@ -164,6 +168,20 @@ final class AnyRequest {
             case LEAVE -> session.leave(request());
             default -> runOfBranchOrHalf();
         }
+    }
+
+    /** Mostly of a delivery that the client has got, and after the requests that a client makes first. */
+    private void reclaim() {
+        if (client.deliveries.isEmpty() || random.nextInt(4) == 0) {
+            session.reclaim(request(), small(), number());
+            return;
+        }
+        var delivery = client.deliveries.get(random.nextInt(client.deliveries.size()));
+        int consumerId = delivery.consumerId();
+        if (random.nextInt(4) > 0) session.revokeCredit(request(), consumerId);
+        if (random.nextInt(4) > 0) session.giveBack(consumerId, delivery.sequence(), OnReturn.NOTHING_SAID);
+        session.reclaim(request(), consumerId, delivery.sequence());
+        session.credit(consumerId, 20, Integer.MAX_VALUE);
     }
 
     private void runOfBranchOrHalf() {

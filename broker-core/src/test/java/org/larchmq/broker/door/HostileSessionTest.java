@@ -47,6 +47,7 @@ class HostileSessionTest {
         client.onHandedOut = delivery -> delivered++;
         client.open(DestinationKind.QUEUE, "a", reply -> {});
         client.open(DestinationKind.TOPIC, "b", reply -> {});
+        if (random.nextBoolean()) client.consume(1, DestinationKind.QUEUE, "a", "", 20, reply -> {});
         return client;
     }
 
