@@ -49,6 +49,9 @@ public class LarchTemplate {
     private static final String ENCLOSED =
             "LarchTemplate cannot join the transaction of the primary DataSource, because a transaction of another manager"
                     + " runs inside it. Send before or after that one. To send regardless of the outcome, use JmsTemplate.";
+    private static final String UNSYNCHRONIZED =
+            "LarchTemplate cannot join the transaction of the primary DataSource, because the innermost transaction manager"
+                    + " has no transaction synchronization. To send regardless of the outcome, use JmsTemplate.";
     private static final String UNTRACKED =
             "LarchTemplate cannot tell whether the innermost transaction is that of the primary DataSource, because several"
                     + " are open. Declare their transaction managers as beans.";
@@ -98,7 +101,8 @@ public class LarchTemplate {
     /** Sends all messages or none, to any number of destinations. */
     public List<String> sendBatch(List<OutboundMessage> messages) {
         if (messages.isEmpty()) return List.of();
-        if (isXa || !TransactionSynchronizationManager.isSynchronizationActive()) return sendWithTemplate(messages);
+        if (isXa) return sendWithTemplate(messages);
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) return sendUnsynchronized(messages);
         TransactionScope scope = TransactionScope.current();
         boolean isActive = TransactionSynchronizationManager.isActualTransactionActive();
         boolean isWritable = scope != null
@@ -116,7 +120,20 @@ public class LarchTemplate {
         // Spring freezes the holder of a listener or a JMS transaction, but not one that JmsTemplate has bound to a
         // scope
         boolean joins = transaction != null && (isWritable || transaction.isFrozen());
-        return joins ? sendWithTemplate(messages) : sendAtOnce(messages);
+        if (joins) return sendWithTemplate(messages);
+        if (scope != null && !scope.isCommitted()) Assert.state(!TransactionScope.isInsideWritable(), CANNOT_JOIN);
+        return sendAtOnce(messages);
+    }
+
+    /** Sends outside any scope, in afterCompletion, or under a manager without synchronization, such as Spring's JMS manager. */
+    private List<String> sendUnsynchronized(List<OutboundMessage> messages) {
+        boolean isCompleting = TransactionSynchronizationManager.isActualTransactionActive();
+        if (outbox != null && !isCompleting) {
+            Position position = outbox.position();
+            Assert.state(position != Position.ENCLOSING, ENCLOSED);
+            Assert.state(position == Position.NONE, UNSYNCHRONIZED);
+        }
+        return sendWithTemplate(messages);
     }
 
     /** Returns the thread's transacted session; null if it has none. */

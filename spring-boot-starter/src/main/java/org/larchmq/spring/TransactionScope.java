@@ -1,8 +1,10 @@
 package org.larchmq.spring;
 
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.jms.extension.SpringTransactions;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -40,6 +42,16 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
         return null;
     }
 
+    /** Whether a read-write transaction of another manager is open around the innermost one, and is not suspended. */
+    static boolean isInsideWritable() {
+        Collection<Object> bound =
+                TransactionSynchronizationManager.getResourceMap().values();
+        return bound.stream()
+                .anyMatch(each -> each instanceof TransactionScope scope
+                        && scope.isWritable()
+                        && bound.stream().anyMatch(scope::owns));
+    }
+
     boolean owns(Object resource) {
         return resources.contains(resource);
     }
@@ -66,6 +78,7 @@ final class TransactionScope implements TransactionSynchronization, PriorityOrde
     @Override
     public void afterCommit() {
         isCommitted = true;
+        SpringTransactions.decideCommitted(); // before the application's callbacks send
     }
 
     /** Before the application's callbacks. */

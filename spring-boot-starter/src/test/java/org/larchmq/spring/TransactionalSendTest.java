@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import java.sql.Connection;
@@ -44,6 +45,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsMessagingTemplate;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.messaging.handler.annotation.Header;
@@ -133,9 +135,7 @@ class TransactionalSendTest {
                     isPrimaryABean ? withManager(runner, "primary", transaction) : runner;
             (isSecondABean ? withManager(application, "second", second) : application).run(context -> {
                 LarchTemplate larch = context.getBean(LarchTemplate.class);
-                Runnable refused = () -> assertThatIllegalStateException()
-                        .isThrownBy(() -> larch.send("q", "refused"))
-                        .withMessageContaining("LarchTemplate cannot");
+                Runnable refused = () -> assertRefused(larch);
 
                 transaction.executeWithoutResult(outer -> {
                     second.executeWithoutResult(inner -> refused.run());
@@ -161,6 +161,80 @@ class TransactionalSendTest {
                             .isEqualTo("committed");
             });
         }
+    }
+
+    /** Spring's JMS manager has no synchronization by default. */
+    @Test
+    void transactionWithoutSynchronizationCannotBypassTheDatabase() {
+        withManager(runner, "primary", transaction).run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var jms = new TransactionTemplate(new JmsTransactionManager(context.getBean(ConnectionFactory.class)));
+            var unsynchronized = new DataSourceTransactionManager(database.pool);
+            unsynchronized.setTransactionSynchronization(DataSourceTransactionManager.SYNCHRONIZATION_NEVER);
+
+            transaction.executeWithoutResult(outer -> jms.executeWithoutResult(inner -> assertRefused(larch)));
+            new TransactionTemplate(unsynchronized).executeWithoutResult(status -> assertRefused(larch));
+            transaction.executeWithoutResult(
+                    outer -> afterCommit(() -> jms.executeWithoutResult(inner -> larch.send("q", "after the commit"))));
+            jms.executeWithoutResult(status -> larch.send("q", "alone"));
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("after the commit", "alone");
+        });
+    }
+
+    @Test
+    void readOnlyTransactionSendsOnlyIfNoWritableOneIsOpenAroundIt() {
+        try (TestDatabase other = new TestDatabase(product())) {
+            var second = new TransactionTemplate(new DataSourceTransactionManager(other.pool));
+            var readOnly = new TransactionTemplate(transaction.getTransactionManager());
+            readOnly.setReadOnly(true);
+            readOnly.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            withManager(withManager(runner, "primary", transaction), "second", second)
+                    .run(context -> {
+                        LarchTemplate larch = context.getBean(LarchTemplate.class);
+
+                        second.executeWithoutResult(
+                                outer -> readOnly.executeWithoutResult(inner -> assertRefused(larch)));
+                        transaction.executeWithoutResult(outer -> {
+                            readOnly.executeWithoutResult(inner -> larch.send("q", "the outer one is suspended"));
+                            outer.setRollbackOnly();
+                        });
+
+                        assertThat(Queues.of(context).bodies("q")).containsExactly("the outer one is suspended");
+                    });
+        }
+    }
+
+    @Test
+    void messagesOfATransactionPrecedeThoseOfItsCallbacks() {
+        withManager(runner, "primary", transaction).run(context -> {
+            LarchTemplate larch = context.getBean(LarchTemplate.class);
+            var next = new TransactionTemplate(transaction.getTransactionManager());
+            next.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            transaction.executeWithoutResult(status -> {
+                afterCommit(() -> next.executeWithoutResult(inner -> larch.sendOrdered("q", "paid", "42")));
+                afterCommit(() -> larch.sendOrdered("q", "shipped", "42"));
+                larch.sendOrdered("q", "created", "42");
+            });
+
+            assertThat(Queues.of(context).bodies("q")).containsExactly("created", "paid", "shipped");
+        });
+    }
+
+    private static void afterCommit(Runnable callback) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                callback.run();
+            }
+        });
+    }
+
+    private static void assertRefused(LarchTemplate larch) {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> larch.send("q", "refused"))
+                .withMessageContaining("LarchTemplate cannot");
     }
 
     private static ApplicationContextRunner withManager(

@@ -2,6 +2,7 @@ package org.larchmq.jms.extension;
 
 import javax.sql.DataSource;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.internal.error.JmsErrors;
 import org.larchmq.jms.internal.error.Unchecked;
 import org.larchmq.jms.internal.half.Knowledge;
@@ -15,6 +16,9 @@ final class SpringSynchronization implements TransactionSynchronization {
     private boolean rolledBackToSavepoint;
     /** Spring reports most failed commits as rollbacks, even if only the database's reply was lost. */
     private boolean commitAttempted;
+
+    private boolean isDecidedEarly;
+    private @Nullable RuntimeException earlyFailure;
 
     private SpringSynchronization(HalfMessage half) {
         this.half = half;
@@ -30,6 +34,23 @@ final class SpringSynchronization implements TransactionSynchronization {
         half.begins();
     }
 
+    /** Cannot be this class's own afterCommit: Spring also calls that for a scope inside a JTA transaction that is still open. */
+    static void decideCommitted() {
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof SpringSynchronization own && !own.isDecidedEarly) own.decideEarly();
+        }
+    }
+
+    /** A failure waits for afterCompletion, where Spring logs it. From afterCommit it would look like a failed commit. */
+    private void decideEarly() {
+        isDecidedEarly = true;
+        try {
+            decide(STATUS_COMMITTED);
+        } catch (RuntimeException e) {
+            earlyFailure = e;
+        }
+    }
+
     @Override
     public void savepointRollback(Object savepoint) {
         rolledBackToSavepoint = true;
@@ -42,6 +63,11 @@ final class SpringSynchronization implements TransactionSynchronization {
 
     @Override
     public void afterCompletion(int status) {
+        if (earlyFailure != null) throw earlyFailure;
+        if (!isDecidedEarly) decide(status);
+    }
+
+    private void decide(int status) {
         half.ended();
         if (status == STATUS_COMMITTED) committed();
         else if (status == STATUS_ROLLED_BACK && !commitAttempted) rolledBack();

@@ -40,4 +40,13 @@ public final class SpringTransactions {
                     e));
         }
     }
+
+    /**
+     * Decides the half messages that have joined the current transaction now, instead of after its completion. They then precede the
+     * messages that later callbacks send. Call it only from an {@code afterCommit} callback of a transaction that Spring itself has
+     * begun, and not of one that takes part in a JTA transaction. The Spring Boot starter does this.
+     */
+    public static void decideCommitted() {
+        SpringSynchronization.decideCommitted();
+    }
 }
