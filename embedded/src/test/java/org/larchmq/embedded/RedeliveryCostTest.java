@@ -1,6 +1,7 @@
 package org.larchmq.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -17,8 +18,10 @@ import jakarta.jms.XAJMSContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -92,22 +95,39 @@ class RedeliveryCostTest {
         private Message last;
 
         Worker(Mode mode, String options) {
+            this(
+                    mode,
+                    switch (mode) {
+                        case CLIENT -> open(JMSContext.CLIENT_ACKNOWLEDGE, options);
+                        case TRANSACTED -> open(JMSContext.SESSION_TRANSACTED, options);
+                        default -> closedLater(new LarchXAConnectionFactory(uri() + options).createXAContext());
+                    });
+        }
+
+        Worker(Mode mode, JMSContext context) {
             this.mode = mode;
-            context = switch (mode) {
-                case CLIENT -> open(JMSContext.CLIENT_ACKNOWLEDGE, options);
-                case TRANSACTED -> open(JMSContext.SESSION_TRANSACTED, options);
-                default -> closedLater(new LarchXAConnectionFactory(uri() + options).createXAContext());
-            };
+            this.context = context;
+        }
+
+        XAResource resource() {
+            return ((XAJMSContext) context).getXAResource();
         }
 
         Message receive(JMSConsumer consumer) throws XAException {
-            if (branch == null && context instanceof XAJMSContext xa) {
+            Message message = poll(consumer, WAIT_MILLIS);
+            assertThat(message).as("a message").isNotNull();
+            return message;
+        }
+
+        /** Returns null if no message arrives in time. */
+        Message poll(JMSConsumer consumer, int waitMillis) throws XAException {
+            if (branch == null && context instanceof XAJMSContext) {
                 branch = new TestXid(IDS.incrementAndGet());
-                xa.getXAResource().start(branch, XAResource.TMNOFLAGS);
+                resource().start(branch, XAResource.TMNOFLAGS);
             }
-            last = consumer.receive(WAIT_MILLIS);
-            assertThat(last).as("a message").isNotNull();
-            return last;
+            Message message = consumer.receive(waitMillis);
+            if (message != null) last = message;
+            return message;
         }
 
         void end(boolean succeeds) throws XAException {
@@ -115,7 +135,7 @@ class RedeliveryCostTest {
             else if (mode == Mode.CLIENT) context.recover();
             else if (mode == Mode.TRANSACTED && succeeds) context.commit();
             else if (mode == Mode.TRANSACTED) context.rollback();
-            else endBranch(((XAJMSContext) context).getXAResource(), succeeds);
+            else endBranch(resource(), succeeds);
             branch = null;
         }
 
@@ -274,8 +294,132 @@ class RedeliveryCostTest {
         awaitDeliveries(9);
         worker.end(false);
 
-        assertThat(receive(worker, consumer, 9)).containsExactly(1, 3, 4, 6, 7, 9, 2, 5, 8);
+        assertThat(receive(worker, consumer, 9)).containsExactly(1, 2, 3, 4, 6, 7, 9, 5, 8);
         assertThat(counts(queue).out()).isEqualTo(9 + 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"XA, ''", "XA_PREPARED, ''", "XA_FAILED, ''", "XA, n > 0"})
+    void groupedMessagesOfABranchPrecedeThePrefetch(Mode mode, String selector) throws Exception {
+        send(queue, 6, n -> n <= 2 || n == 5 ? "failing" : "other" + n);
+        Worker worker = new Worker(mode, "");
+        JMSConsumer consumer = worker.context.createConsumer(queue, selector);
+        assertThat(receive(worker, consumer, 2)).containsExactly(1, 2);
+        awaitDeliveries(6);
+        worker.end(false);
+
+        assertThat(receive(worker, consumer, 6)).containsExactly(1, 2, 3, 4, 6, 5);
+        assertThat(counts(queue).out()).isEqualTo(6 + 3);
+    }
+
+    /** Two workers take turns, so that groups move between them. */
+    @ParameterizedTest
+    @CsvSource({"TRANSACTED, '', 1", "CLIENT, n > 0, 2", "XA, '', 3", "XA_FAILED, n > 0, 4", "XA_PREPARED, '', 5"})
+    void randomUnitsOfWorkKeepTheOrderOfEachGroup(Mode mode, String selector, long seed) throws Exception {
+        int groups = 7;
+        send(queue, MESSAGES, n -> n % groups == 0 ? null : "group" + n % groups);
+        set("redelivery.delays", "0, 0, 2ms, 0");
+        set("redelivery.maxDeliveries", "1000");
+        List<Worker> workers = List.of(new Worker(mode, "?prefetch=9"), new Worker(mode, "?prefetch=20"));
+        List<JMSConsumer> consumers = workers.stream()
+                .map(worker -> worker.context.createConsumer(queue, selector))
+                .toList();
+        Random random = new Random(seed);
+        Set<Integer> done = new HashSet<>();
+        int[] counts = new int[MESSAGES + 1];
+        for (long end = deadline(); done.size() < MESSAGES; ) {
+            assertThat(System.nanoTime()).as("all messages in time").isLessThan(end);
+            int turn = random.nextInt(2);
+            Worker worker = workers.get(turn);
+            Set<Integer> unit = new HashSet<>();
+            for (int left = 1 + random.nextInt(12); left > 0; left--) {
+                Message message = worker.poll(consumers.get(turn), 1);
+                if (message == null) break;
+                int n = number(message);
+                int before = n - groups;
+                boolean isNext = n % groups == 0 || before < 1 || done.contains(before) || unit.contains(before);
+                assertThat(isNext).as("message %d follows its predecessor", n).isTrue();
+                assertThat(!done.contains(n) && unit.add(n)).as("message %d once", n).isTrue();
+                assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(++counts[n]);
+            }
+            boolean succeeds = random.nextBoolean();
+            if (!unit.isEmpty()) worker.end(succeeds);
+            if (succeeds) done.addAll(unit);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void poisonMessageIsDeadLetteredWithItsUnitOfWorkOnly(Mode mode) throws Exception {
+        send(queue, 20, n -> null);
+        set("redelivery.delays", "0");
+        set("redelivery.maxDeliveries", "3");
+        Worker worker = new Worker(mode, "");
+        JMSConsumer consumer = worker.context.createConsumer(queue);
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            assertThat(receive(worker, consumer, 3)).containsExactly(1, 2, 3);
+            worker.end(false);
+        }
+
+        assertThat(receive(worker, consumer, 17)).isEqualTo(numbers(4, 20));
+        assertThat(counts(queue).out()).isEqualTo(20 + 2 * 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRANSACTED", "XA"})
+    void largeUnitOfWorkKeepsThePrefetch(Mode mode) throws Exception {
+        send(queue, 1600, n -> null);
+        Worker worker = new Worker(mode, "");
+        JMSConsumer consumer = worker.context.createConsumer(queue);
+        receive(worker, consumer, 1500);
+        awaitDeliveries(1600);
+        worker.end(false);
+
+        assertThat(receive(worker, consumer, 1600)).isEqualTo(numbers(1, 1600));
+        assertThat(counts(queue).out()).isEqualTo(1600 + 1500);
+    }
+
+    @Test
+    void branchThatFailsAfterASuspensionKeepsThePrefetch() throws Exception {
+        send(queue, 20, n -> null);
+        Worker worker = new Worker(Mode.XA_FAILED, "");
+        JMSConsumer consumer = worker.context.createConsumer(queue);
+        worker.receive(consumer);
+        worker.resource().end(worker.branch, XAResource.TMSUSPEND);
+        worker.resource().start(worker.branch, XAResource.TMRESUME);
+        worker.receive(consumer);
+        worker.end(false);
+
+        assertThat(receive(worker, consumer, 20)).isEqualTo(numbers(1, 20));
+        assertThat(counts(queue).out()).isBetween(20L + 2, 20L + 3);
+    }
+
+    /** As when a listener sends through a second session, which its transaction manager ends first. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void branchThatAnotherSessionHasFailedKeepsThePrefetch(boolean receiverJoins) throws Exception {
+        send(queue, 20, n -> null);
+        var factory = new LarchXAConnectionFactory(uri());
+        Worker worker = new Worker(Mode.XA_FAILED, closedLater(factory.createXAContext()));
+        XAResource other = ((XAJMSContext) closedLater(factory.createXAContext())).getXAResource();
+        JMSConsumer consumer = worker.context.createConsumer(queue);
+        Xid branch = new TestXid(IDS.incrementAndGet());
+        (receiverJoins ? other : worker.resource()).start(branch, XAResource.TMNOFLAGS);
+        (receiverJoins ? worker.resource() : other).start(branch, XAResource.TMJOIN);
+        worker.branch = branch;
+        worker.receive(consumer);
+        other.end(branch, XAResource.TMFAIL);
+        assertThatThrownBy(() -> worker.resource().end(branch, XAResource.TMFAIL))
+                .isInstanceOf(XAException.class);
+        worker.resource().rollback(branch);
+        worker.branch = null;
+
+        assertThat(receive(worker, consumer, 20)).isEqualTo(numbers(1, 20));
+        assertThat(counts(queue).out()).isEqualTo(20 + 1);
+    }
+
+    private static List<Integer> numbers(int first, int last) {
+        return IntStream.rangeClosed(first, last).boxed().toList();
     }
 
     @Test
@@ -377,9 +521,7 @@ class RedeliveryCostTest {
                 Message message = worker.receive(consumer);
                 assertThat(number(message)).isEqualTo(n);
                 assertThat(message.getJMSRedelivered()).isEqualTo(counts[n] > 0);
-                // a branch that was not prepared counts an attempt for its last message only
-                if (mode != Mode.XA && mode != Mode.XA_FAILED)
-                    assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(counts[n] + 1);
+                assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(counts[n] + 1);
                 counts[n]++;
             }
             boolean succeeds = random.nextBoolean();

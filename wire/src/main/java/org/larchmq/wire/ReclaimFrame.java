@@ -20,10 +20,10 @@ import org.larchmq.message.ByteWriter;
  */
 @NullMarked
 public record ReclaimFrame(int requestId, int consumerId, long sequence) {
-    /** The broker remembers this many of the deliveries that a consumer has requeued or passed to an XA branch. */
-    public static final int MAX_REMEMBERED = 1024;
-
-    /** The message is delayed, settled or with another consumer, or there is no prefetched message that could overtake it. */
+    /**
+     * The message is delayed, settled, with another consumer or behind others of its group, or there is no prefetched message that
+     * could overtake it.
+     */
     public static final long NOT_RECLAIMED = 0;
 
     /** The message may be ready, but needs a normal delivery. To keep the order, the client returns what it has prefetched. */

@@ -218,7 +218,7 @@ final class HandOver {
     void sendAgain(Consumer consumer, long sequence, int priority, long offset, boolean inMemory, int count) {
         traceDelivery(consumer, offset, inMemory, count, dispatcher.trailOf(subscription));
         countDelivery(count);
-        consumer.held().holdAgain(sequence, offset, priority, inMemory);
+        consumer.held().holdAgain(sequence, offset, priority, inMemory, message.keyHash());
         consumer.reclaimed(sequence);
     }
 

@@ -125,18 +125,18 @@ final class HeldMessages {
         return released;
     }
 
-    /** Holds a message without a key again under the sequence with which it was released. */
-    void holdAgain(long sequence, long offset, int priority, boolean inMemory) {
+    /** Holds a message again under the sequence with which it was released. */
+    void holdAgain(long sequence, long offset, int priority, boolean inMemory, int hash) {
         byte lane = (byte) (inMemory ? priority | IN_MEMORY : priority);
         held++;
         if (sequence < first) {
-            stragglers.put(sequence, new Straggler(offset, lane, 0));
+            stragglers.put(sequence, new Straggler(offset, lane, hash));
             return;
         }
         int index = index(sequence);
         queueOffset[index] = offset;
         where[index] = lane;
-        keyHash[index] = 0;
+        keyHash[index] = hash;
     }
 
     /** For tests: what there is room for without growing. */

@@ -262,6 +262,28 @@ final class KeyedTurns implements KeyOrder.Turns {
         order.gone(Place.of(priority, offset, inMemory), inTurn);
     }
 
+    // ---- reclaims, about the message that is loaded
+
+    /** Whether a consumer may take the message out of turn: it has no group, or is the next of a group that is free for it. */
+    boolean mayReclaim(Consumer consumer, int priority, long offset, boolean inMemory) {
+        int hash = keepsOrder() ? messageHash() : 0;
+        long place = Place.of(priority, offset, inMemory);
+        return hash == 0 || order.mayTakeOutOfTurn(hash, place, consumer) && !isParked(hash, place);
+    }
+
+    /** A consumer was given the message out of turn. */
+    void reclaimed(Consumer consumer, int priority, long offset, boolean inMemory) {
+        int hash = keepsOrder() ? messageHash() : 0;
+        long place = Place.of(priority, offset, inMemory);
+        Line<Consumer> line = consumer.isSelective() ? consumer.pickers().line() : inTurn;
+        if (hash != 0) {
+            order.givenOutOfTurn(hash, place, consumer, line);
+        } else {
+            order.gone(place, inTurn);
+            order.gone(place, line);
+        }
+    }
+
     // ---- what comes back
 
     /**

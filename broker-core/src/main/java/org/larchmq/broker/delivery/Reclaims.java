@@ -34,12 +34,13 @@ final class Reclaims {
         // prefetch
         if (!handout.isUnheld(offset))
             return held.holds(place) ? Answer.Fact.RETURN_PREFETCH : Answer.Fact.NOT_RECLAIMED;
-        if (!handout.isAvailable(offset)) return Answer.Fact.RETURN_PREFETCH; // it waits for its group
-        handout.take(offset);
-        return deliverTaken(consumer, sequence, Place.priority(place), offset, Place.inMemory(place));
+        return takeAndDeliver(consumer, sequence, Place.priority(place), offset, Place.inMemory(place));
     }
 
-    private Answer deliverTaken(Consumer consumer, long sequence, int priority, long offset, boolean inMemory) {
+    private Answer takeAndDeliver(Consumer consumer, long sequence, int priority, long offset, boolean inMemory) {
+        Handout handout = feed.handouts().of(priority, inMemory);
+        boolean waitsForGroup = !handout.isAvailable(offset);
+        handout.take(offset);
         HandOver handOver = feed.handOver();
         Lane lane = feed.subscription().destination().lane(priority);
         if (!handOver.loadRow(lane, offset, inMemory) || !handOver.load(lane, offset, inMemory)) {
@@ -49,16 +50,18 @@ final class Reclaims {
         }
         StoredMessage message = dispatcher.message();
         int count = feed.handouts().deliveryCount(priority, offset, inMemory);
-        boolean isGrouped = feed.keyed().isLoadedGrouped();
-        if (isGrouped
+        // the client cannot know the followers of a message in an implicit group
+        boolean isImplicit = message.keyHash() == 0 && (waitsForGroup || feed.keyed().isLoadedGrouped());
+        if (isImplicit
                 || !handOver.selectsLoaded(lane, offset, inMemory)
-                || !consumer.wants(message.buffer(), message.at(), count)) {
-            feed.makeReady(priority, offset, inMemory, 0);
-            return isGrouped ? Answer.Fact.RETURN_PREFETCH : Answer.Fact.NOT_RECLAIMED;
+                || !consumer.wants(message.buffer(), message.at(), count)
+                || !feed.keyed().mayReclaim(consumer, priority, offset, inMemory)) {
+            if (waitsForGroup) handout.passOver(offset);
+            else feed.makeReady(priority, offset, inMemory, 0);
+            return isImplicit ? Answer.Fact.RETURN_PREFETCH : Answer.Fact.NOT_RECLAIMED;
         }
         handOver.sendAgain(consumer, sequence, priority, offset, inMemory, count);
-        if (consumer.isSelective()) feed.keyed().picked(consumer, priority, offset, inMemory);
-        else feed.keyed().gone(priority, offset, inMemory);
+        feed.keyed().reclaimed(consumer, priority, offset, inMemory);
         return new Answer.Reclaimed(count);
     }
 }

@@ -176,6 +176,16 @@ final class Key<C extends Taker> {
         return in.calledUp.get(place) != null && !beside.isNextWaiting();
     }
 
+    /** Whether no message that may be older waits or is called up in a line. The message itself may. */
+    boolean isOldest(long place, Line<C> in) {
+        Row<C> beside = find(Place.beside(place), in);
+        if (beside != null && !beside.isDone()) return false;
+        Row<C> row = find(place, in);
+        if (row == null) return true;
+        return (row.waiting.isEmpty() || place <= row.waiting.first())
+                && (row.calledUp == Row.NONE || place <= row.calledUp);
+    }
+
     /** Messages that wait in the line in which most do: others may wait in several. */
     int waiting() {
         int most = 0;

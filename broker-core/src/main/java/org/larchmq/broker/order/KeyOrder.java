@@ -136,6 +136,22 @@ public final class KeyOrder<C extends Taker> {
         return key.firstRow != null;
     }
 
+    /** Whether a consumer may be given a message that has come back, before its turn. No older one of the key may wait. */
+    public boolean mayTakeOutOfTurn(int hash, long place, C asking) {
+        Key<C> key = keys.get(hash);
+        if (key == null || key.isFree) return !isFull();
+        if (key.closed || key.isResting() || key.holder != null && !key.holder.equals(asking)) return false;
+        return key.isOldest(place, everything); // whatever comes back waits in that line
+    }
+
+    /** Like {@link #given} and {@link #goOn(int)}, for a message that need not have been called up. */
+    public void givenOutOfTurn(int hash, long place, C taker, Line<C> line) {
+        given(hash, place, taker, line);
+        Key<C> key = keys.get(hash);
+        takeOutOfTurn(key, place);
+        goOn(key);
+    }
+
     /** Has what comes next of a key called up, after something was given. */
     public void goOn(int hash) {
         Key<C> key = keys.get(hash);

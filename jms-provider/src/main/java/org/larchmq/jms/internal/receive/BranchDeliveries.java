@@ -1,6 +1,8 @@
 package org.larchmq.jms.internal.receive;
 
+import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,13 @@ import org.larchmq.message.BranchId;
  */
 @NullMarked
 final class BranchDeliveries {
+    private static final int MAX_DISPLACED = 64;
+
     private final Map<ConsumerInbox, SeenMessages> byConsumer = new IdentityHashMap<>(2);
+
+    /** The latest earlier branches that got messages from the session. Those of a still older one may follow the prefetch. */
+    private final ArrayDeque<BranchId> displaced = new ArrayDeque<>();
+
     private @Nullable BranchId branch;
     private boolean isNew;
     private int epoch;
@@ -20,9 +28,21 @@ final class BranchDeliveries {
     /** @param continued the branch if the work resumes or joins it; null for a new one */
     void workBegins(@Nullable BranchId continued, int currentEpoch) {
         if (continued != null && continued.equals(branch)) return;
-        forget();
-        isNew = continued == null; // otherwise its earlier messages are unknown
+        if (branch != null && !byConsumer.isEmpty()) displace(branch);
+        byConsumer.clear();
+        branch = null;
+        isNew = continued == null || !displaced.contains(continued); // otherwise its earlier messages are unknown
         epoch = currentEpoch;
+    }
+
+    private void displace(BranchId earlier) {
+        if (displaced.size() == MAX_DISPLACED) displaced.removeFirst();
+        displaced.addLast(earlier);
+    }
+
+    /** Notes that the work has added nothing to its branch. */
+    void workRefused(BranchId by) {
+        workAccepted(by, List.of());
     }
 
     /** Takes over what the consumers have delivered during the work. */
@@ -44,12 +64,7 @@ final class BranchDeliveries {
         if (!of.equals(branch)) return null;
         // delivery sequences start again on each transport
         Map<ConsumerInbox, SeenMessages> taken = epoch == currentEpoch ? new IdentityHashMap<>(byConsumer) : null;
-        forget();
-        return taken;
-    }
-
-    private void forget() {
         byConsumer.clear();
-        branch = null;
+        return taken;
     }
 }

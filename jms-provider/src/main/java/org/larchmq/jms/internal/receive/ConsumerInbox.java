@@ -4,6 +4,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.larchmq.jms.destination.LarchDestination;
 import org.larchmq.jms.internal.message.ReturnNotes;
 import org.larchmq.jms.internal.net.Delivered;
@@ -292,6 +293,11 @@ public final class ConsumerInbox implements ReturnNotes {
     /** Like {@link #dropFollowers()}, for the given message groups. */
     AckRanges dropFollowers(SeenKeys groups) {
         return groups.isEmpty() ? new AckRanges() : buffer.dropIf(groups::include);
+    }
+
+    /** Drops some buffered messages. Returns their numbers, so that they can be given back. */
+    AckRanges dropIf(Predicate<Delivered> isDropped) {
+        return buffer.dropIf(isDropped);
     }
 
     /** Messages that are buffered. */

@@ -74,6 +74,14 @@ public final class Redelivery {
         requeue(rollback, false, () -> branchDeliveries.take(branch, binding.epoch()));
     }
 
+    /** Requeues the messages of work that its branch has refused, and reclaims them with those of its earlier work. */
+    public void returnRefusedWork(BranchId branch) throws JMSException {
+        requeue(() -> {}, false, () -> {
+            branchDeliveries.workRefused(branch);
+            return branchDeliveries.take(branch, binding.epoch());
+        });
+    }
+
     /** Gives back everything that is not acknowledged. */
     public void returnAll() throws JMSException {
         requeue(() -> {}, true, () -> null);
@@ -108,9 +116,9 @@ public final class Redelivery {
     }
 
     /**
-     * Requeues the messages of failed work before its end rolls the branch back, in two cases. The rollback would lose a cause, delay
-     * or dead-letter reason that the application has set. And it would redeliver a message behind the prefetch, where it cannot be
-     * reclaimed; for a single message, both ways count the same attempt.
+     * Requeues the messages of failed work before its end rolls the branch back. The rollback would lose a cause, delay or
+     * dead-letter reason that the application has set, and would redeliver the messages behind the prefetch. Both ways count the
+     * same attempts.
      */
     public void returnBeforeBranchFails() throws JMSException {
         boolean hasNotes = false;
@@ -124,7 +132,7 @@ public final class Redelivery {
         } finally {
             lock.unlock();
         }
-        if (hasNotes || messages == 1 && binding.transport().supports(RECLAIM_VERSION)) returnSeenOfBranch();
+        if (hasNotes || messages > 0 && binding.transport().supports(RECLAIM_VERSION)) returnSeenOfBranch();
     }
 
     /**
@@ -146,10 +154,14 @@ public final class Redelivery {
                 alsoGivesBack.run();
                 Requeue requeue = new Requeue();
                 append(on, encodeSeen(route, isOwnUnit, alsoGiven, requeue));
+                if (requeue.mustMakeWay()) {
+                    Credits.awaitRevoked(on, revocations, timeoutMillis);
+                    append(on, encodeIfAttached(route, requeue::makeWay));
+                }
                 requeue.askToReclaim(on);
                 if (isPipelined || requeue.hasRequests()) Credits.awaitRevoked(on, revocations, timeoutMillis);
                 requeue.awaitAnswers(on, timeoutMillis);
-                sendWithCredit(route, encodeUnseen(route, requeue));
+                sendWithCredit(route, encodeIfAttached(route, out -> requeue.finish(ready, out)));
             });
             if (!done) forgetDelivered(route);
         } finally {
@@ -339,11 +351,11 @@ public final class Redelivery {
         }
     }
 
-    private ByteWriter encodeUnseen(Binding.Route route, Requeue requeue) {
+    private ByteWriter encodeIfAttached(Binding.Route route, Consumer<ByteWriter> encoder) {
         ByteWriter frames = new ByteWriter(64);
         lock.lock();
         try {
-            if (binding.epoch() == route.epoch() && route.isAttached()) requeue.finish(ready, frames);
+            if (binding.epoch() == route.epoch() && route.isAttached()) encoder.accept(frames);
             return frames;
         } finally {
             lock.unlock();

@@ -3,8 +3,10 @@ package org.larchmq.jms.internal.receive;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.jms.internal.error.JmsErrors;
@@ -12,7 +14,7 @@ import org.larchmq.jms.internal.net.Delivered;
 import org.larchmq.jms.internal.net.Transport;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ErrorCode;
-import org.larchmq.message.GroupId;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.wire.FrameType;
 import org.larchmq.wire.Frames;
 import org.larchmq.wire.ReclaimFrame;
@@ -22,24 +24,28 @@ import org.larchmq.wire.ReclaimFrame;
  * a message that is redelivered at once.
  *
  * <pre>
- * | a failed message                    | its consumer's prefetched messages                                     |
- * | has a group                         | stay, except those of its group                                        |
- * | has none, and is reclaimed          | stay; it is put in front of them                                       |
- * | has none, and is delayed or gone    | stay                                                                   |
- * | has none, and cannot be reclaimed   | are all requeued, as are those of the session's other consumers        |
+ * | a failed message          | its consumer's prefetched messages, except those of its group          |
+ * | is reclaimed              | stay; it is put in front of them                                       |
+ * | is delayed or gone        | stay                                                                   |
+ * | cannot be reclaimed       | are all requeued, as are those of the session's other consumers        |
  * </pre>
  *
- * Lives for one rollback or recovery, during which the session is suspended and its consumers have no credit.
+ * The prefetched messages of a failed group are always requeued. If all failed messages of a local unit of work have a group, none is
+ * reclaimed: they follow the other groups, as after {@link FailedKeys}.
+ *
+ * <p>Lives for one rollback or recovery, during which the session is suspended and its consumers have no credit.
  */
 @NullMarked
 final class Requeue {
-    private final GroupId groupId = new GroupId();
     private final List<Part> parts = new ArrayList<>(1);
     private boolean keepsPrefetch;
+
+    private record MessageId(long producerId, long sequence) {}
 
     private static final class Part {
         final ConsumerInbox consumer;
         final SeenKeys failedGroups = new SeenKeys();
+        final Set<MessageId> ofBranch = new HashSet<>(0);
         final List<Delivered> toReclaim = new ArrayList<>(1);
         final List<Transport.PendingRequest> requests = new ArrayList<>(1);
         final List<Delivered> reclaimed = new ArrayList<>(1);
@@ -63,17 +69,24 @@ final class Requeue {
             part.failedGroups.addAll(consumer.keys());
             parts.add(part);
         }
-        if (ofBranch == null || !canReclaim(ofBranch)) {
-            keepsPrefetch = isOwnUnit && haveAllFailedAGroup();
-            return;
-        }
+        keepsPrefetch = isOwnUnit && haveAllFailedAGroup();
+        if (keepsPrefetch || ofBranch == null || !canReclaim(ofBranch)) return;
         keepsPrefetch = true;
         for (Part part : parts) {
             SeenMessages earlier = ofBranch.get(part.consumer);
-            if (earlier != null) addFailed(part, earlier);
+            if (earlier != null) {
+                addFailed(part, earlier);
+                for (Delivered message : earlier.messages()) part.ofBranch.add(idOf(message));
+            }
             addFailed(part, part.consumer.seen());
             part.toReclaim.sort(Comparator.comparingLong(Delivered::sequence));
         }
+    }
+
+    private static MessageId idOf(Delivered message) {
+        return new MessageId(
+                MessageLayout.producerId(message.frame(), message.at()),
+                MessageLayout.sequence(message.frame(), message.at()));
     }
 
     private boolean canReclaim(Map<ConsumerInbox, SeenMessages> ofBranch) {
@@ -90,11 +103,30 @@ final class Requeue {
                 && parts.stream().anyMatch(part -> !part.consumer.keys().isEmpty());
     }
 
-    private void addFailed(Part part, SeenMessages failed) {
-        for (Delivered message : failed.messages()) {
-            if (groupId.hash(message.frame(), message.at()) == 0) part.toReclaim.add(message);
-            else part.failedGroups.add(message);
+    private static void addFailed(Part part, SeenMessages failed) {
+        part.toReclaim.addAll(failed.messages());
+        failed.messages().forEach(part.failedGroups::add);
+    }
+
+    /** Whether {@link #makeWay} must precede the reclaims. */
+    boolean mustMakeWay() {
+        return parts.stream().anyMatch(part -> !part.toReclaim.isEmpty())
+                && parts.stream().anyMatch(part -> !part.failedGroups.isEmpty() || !part.ofBranch.isEmpty());
+    }
+
+    /**
+     * Encodes the return of the prefetched messages that would prevent a reclaim: those of the failed groups, and redeliveries from a
+     * branch that the broker has rolled back while the consumer had credit. Call it with the inbox's lock held, when no delivery is
+     * in flight.
+     */
+    void makeWay(ByteWriter out) {
+        AckGroups unseen = AckGroups.begin(out, FrameType.RETURN, 0, 0);
+        for (Part part : parts) {
+            AckRanges back = part.consumer.dropIf(message ->
+                    part.failedGroups.include(message) || (message.redelivered() && part.ofBranch.contains(idOf(message))));
+            unseen.add(part.consumer.id(), part.consumer.lastSeen(), back);
         }
+        unseen.end();
     }
 
     /** Appends the RECLAIM requests, which must follow the frames that requeue the messages. */
@@ -136,10 +168,11 @@ final class Requeue {
         AckGroups unseen = AckGroups.begin(out, FrameType.RETURN, 0, 0);
         for (Part part : parts) {
             ConsumerInbox consumer = part.consumer;
-            consumer.putInFront(part.reclaimed);
             // asked again: another thread may have closed the consumer, which does not requeue what was reclaimed
             boolean keeps = keepsPrefetch && consumer.isPrefetching();
-            AckRanges back = keeps ? consumer.dropFollowers(part.failedGroups) : consumer.dropBuffered();
+            AckRanges back = keeps ? consumer.dropFollowers(part.failedGroups) : null;
+            consumer.putInFront(part.reclaimed);
+            if (back == null) back = consumer.dropBuffered();
             unseen.add(consumer.id(), consumer.lastSeen(), back);
             if (consumer.hasMessages()) ready.offer(consumer);
         }

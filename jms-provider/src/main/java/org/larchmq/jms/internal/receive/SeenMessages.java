@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.jms.internal.net.Delivered;
-import org.larchmq.wire.ReclaimFrame;
 
 /**
  * The messages that the application has received from one consumer and not acknowledged, kept so that they can be reclaimed after a
@@ -24,7 +23,7 @@ final class SeenMessages {
 
     void add(Delivered message) {
         bytes += message.size();
-        if (bytes > maxBytes || messages.size() == ReclaimFrame.MAX_REMEMBERED) giveUp();
+        if (bytes > maxBytes) giveUp();
         if (isComplete) messages.add(message);
     }
 

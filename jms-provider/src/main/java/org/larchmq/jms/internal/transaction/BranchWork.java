@@ -153,6 +153,11 @@ public final class BranchWork implements TransactedSends {
         redelivery.rollBack(branch, rollback);
     }
 
+    /** See {@link Redelivery#returnRefusedWork}. */
+    void returnRefused(BranchId branch) throws JMSException {
+        redelivery.returnRefusedWork(branch);
+    }
+
     /** Sets whether to refuse what the application still does for a branch that its transaction manager has ended. */
     void abandon(boolean isAbandoned) {
         inbox.setAbandoned(isAbandoned);

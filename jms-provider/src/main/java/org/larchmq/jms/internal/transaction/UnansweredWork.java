@@ -70,7 +70,7 @@ final class UnansweredWork {
                 if (handedOver != null) refusal = work.answered(handedOver, refusal);
                 if (done.isRefused()) notBegun(done, refusal);
                 // while the session works, what it holds belongs to another branch than the refused one
-                if (refusal != null && !work.isWorking()) giveBackQuietly();
+                if (refusal != null && !work.isWorking()) giveBackQuietly(done.branch());
                 return refusal;
             } finally {
                 handedOver = null;
@@ -89,10 +89,10 @@ final class UnansweredWork {
         });
     }
 
-    private void giveBackQuietly() {
+    private void giveBackQuietly(BranchId branch) {
         if (session.isClosed()) return;
         try {
-            session.giveBack(() -> {});
+            work.returnRefused(branch);
         } catch (JMSException e) {
             store.transport().fail(e); // the broker then takes the messages back by itself
         }
