@@ -20,12 +20,25 @@ export const listAddress = ({queue, subscription, client, retained}) => subscrip
   ? href('subscription', {topic: queue, name: subscription, client})
   : href('destination', {name: queue, tab: retained && 'Retained'});
 
+function propertiesOf(lines) {
+  const properties = new Map();
+  lines.split('\n').forEach((line, index) => {
+    if (!line.trim()) return;
+    const [before, ...value] = line.split('=');
+    const name = before.trim();
+    if (value.length === 0) throw {message: `line ${index + 1} of the properties has no '='`, remedy: 'write it as name=value'};
+    if (properties.has(name)) throw {message: `the property '${name}' is given twice`, remedy: 'remove one of its lines'};
+    properties.set(name, value.join('=').trim());
+  });
+  return Object.fromEntries(properties);
+}
+
 export const sendAction = destination => action('Send', 'message send', {
   title: 'Send a text message',
   values: {destination},
   fields: [
     field('text', 'Body', {rows: 6}),
-    field('properties', 'Properties, one name=value on each line', {rows: 3}),
+    field('properties', 'String properties, one name=value on each line', {rows: 3}),
     h('div', {class: 'halves'},
       field('correlationId', 'Correlation id'),
       field('replyTo', 'Reply to', {placeholder: 'A queue, or topic://NAME'}),
@@ -35,10 +48,7 @@ export const sendAction = destination => action('Send', 'message send', {
   convert: inputs => ({
     ...given({...inputs, replyTo: inputs.replyTo.trim(), delay: inputs.delay.trim()}),
     text: inputs.text,
-    properties: Object.fromEntries(inputs.properties.split('\n').filter(line => line.trim()).map(line => {
-      const [name, ...value] = line.split('=');
-      return [name.trim(), value.join('=').trim()];
-    })),
+    properties: propertiesOf(inputs.properties),
   }),
 });
 

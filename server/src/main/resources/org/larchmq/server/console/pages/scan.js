@@ -84,7 +84,8 @@ export function Scan({text}) {
   }
 
   return section('Scan keys, properties and bodies', [
-    note('A scan finds ', code(text), ' anywhere in the pending, delayed and retained messages that you may browse, in upper or lower case. '
+    note('A scan finds ', code(text), ' in the keys, property values, correlation id, type and body of the pending, delayed and '
+      + 'retained messages that you may browse, in upper or lower case. '
       + `It pauses after about ${RUN_SECONDS} seconds or ${RUN_MATCHES} results, and leaves out bodies over 1 MiB.`),
     h('form', {class: 'filters', onSubmit: submitted(isRunning ? stop : run)},
       field('scanned', 'Only in destination', {value: firstDestination, placeholder: 'orders, or topic://prices', onInput: narrow}),
