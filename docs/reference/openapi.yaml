@@ -1239,7 +1239,7 @@ paths:
                   type: string
                   maxLength: 8192
                 replyTo:
-                  description: 'The JMSReplyTo: the name of a queue, or topic://NAME.'
+                  description: 'The JMSReplyTo: the name of a queue, topic://NAME, or temp-queue://NAME.'
                   type: string
                   maxLength: 8192
                 delay:

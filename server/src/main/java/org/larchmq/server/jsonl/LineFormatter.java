@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.session.Views;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageLayout;
@@ -70,7 +69,7 @@ public final class LineFormatter {
             DestinationKind kind = DestinationKind.of(in.getUnsignedByte());
             fields.put(
                     "replyTo",
-                    (kind.isTemporary() ? "temp-" : "") + Views.address(kind.isTopic(), in.getShortString()));
+                    ReplyAddress.format(kind, in.getShortString()));
         }
         if ((present & MessageLayout.HAS_TYPE) != 0) fields.put("jmsType", in.getString());
         if ((present & MessageLayout.HAS_OPAQUE) != 0) {

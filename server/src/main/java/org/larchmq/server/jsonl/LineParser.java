@@ -12,7 +12,6 @@ import org.larchmq.broker.session.ImportedMessage;
 import org.larchmq.broker.session.ImportedMessage.SubscriptionRef;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ByteWriter;
-import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ExtensionRules;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
@@ -201,14 +200,9 @@ public final class LineParser {
         Object correlationId = TypedValues.fromJson(fields.get("correlationId"), "'correlationId'");
         if (correlationId instanceof byte[] bytes) message.correlationIdBytes(bytes);
         else if (correlationId != null) message.correlationId(correlationId.toString());
-        fields.text("replyTo").ifPresent(text -> {
-            boolean isTemporary = text.startsWith("temp-queue://") || text.startsWith("temp-topic://");
-            Address address = LineFields.address("replyTo", isTemporary ? text.substring("temp-".length()) : text);
-            DestinationKind temporary =
-                    address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
-            message.replyTo(
-                    new org.larchmq.protocol.message.Address(isTemporary ? temporary : address.kind(), address.name()));
-        });
+        fields.text("replyTo")
+                .map(text -> ReplyAddress.parse(text, address -> LineFields.address("replyTo", address)))
+                .ifPresent(message::replyTo);
         fields.text("jmsType").ifPresent(message::type);
         fields.object("protocolData").ifPresent(json -> addProtocolData(json, message));
         fields.text("foreignId").ifPresent(message::foreignId);

@@ -32,6 +32,7 @@ import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.message.MessageBuilder;
+import org.larchmq.server.jsonl.ReplyAddress;
 import org.larchmq.server.monitor.Address;
 import org.larchmq.server.monitor.AdminError;
 import org.larchmq.server.operation.MessageView.MessageDetails;
@@ -87,8 +88,9 @@ public final class MessageOperations {
             Parameter.number("priority", "The JMS priority.", 0, 9).or(4L);
     private static final Parameter<Optional<String>> CORRELATION_ID =
             Parameter.text("correlationId", "The JMSCorrelationID.").optional();
-    private static final Parameter<Optional<Address>> REPLY_TO = Parameter.address(
-                    "replyTo", "The JMSReplyTo: the name of a queue, or topic://NAME.")
+    private static final Parameter<Optional<org.larchmq.protocol.message.Address>> REPLY_TO = Parameter.text(
+                    "replyTo", "The JMSReplyTo: the name of a queue, topic://NAME, or temp-queue://NAME.")
+            .map(text -> ReplyAddress.parse(text, Address::parse))
             .optional();
     private static final Parameter<Duration> DELAY = Parameter.duration(
                     "delay", "The delivery delay, such as 30s or 10min.")
@@ -239,8 +241,7 @@ public final class MessageOperations {
                 .timestamp(now.toEpochMilli())
                 .priority(call.get(PRIORITY).intValue());
         call.get(CORRELATION_ID).ifPresent(headers::correlationId);
-        call.get(REPLY_TO)
-                .ifPresent(to -> headers.replyTo(new org.larchmq.protocol.message.Address(to.kind(), to.name())));
+        call.get(REPLY_TO).ifPresent(headers::replyTo);
         if (!call.get(DELAY).isZero()) headers.deliveryTime(ExtensionRules.millis(now.plus(call.get(DELAY))));
         return TextMessages.encode(call.get(TEXT), call.get(PROPERTIES), headers);
     }

@@ -23,6 +23,7 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.message.Values;
 import org.larchmq.server.json.Json;
+import org.larchmq.server.jsonl.ReplyAddress;
 import org.larchmq.server.operation.MessageView.MessageDetails;
 import org.larchmq.server.operation.MessageView.TrailView;
 
@@ -150,7 +151,7 @@ final class MessageReader {
         if ((present & MessageLayout.HAS_REPLY_TO) != 0)
             into.put(
                     "JMSReplyTo",
-                    Views.address(DestinationKind.of(in.getUnsignedByte()).isTopic(), in.getShortString()));
+                    ReplyAddress.format(DestinationKind.of(in.getUnsignedByte()), in.getShortString()));
         if ((present & MessageLayout.HAS_TYPE) != 0) into.put("JMSType", in.getString());
         String foreignId = OptionalHeaders.foreignId(message, 0);
         if (foreignId != null) into.put("JMSMessageID", foreignId);

@@ -2,7 +2,9 @@ package org.larchmq.server.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.text.Normalizer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class TextMatcher {
     static final int MAX_BODY_BYTES = 1 << 20;
 
     private static final int CONTEXT_CHARS = 40;
+    private static final int FIRST_COMBINING_MARK = 0x300;
+    private static final Pattern MANY_MARKS = Pattern.compile("\\p{M}{31}");
+    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(?:u\\p{XDigit}{4}|[\"/\\\\])");
 
     /** Stands in for a body that is not searched. It decodes as every body type, a map and a stream included. */
     private static final byte[] NO_BODY = new byte[Integer.BYTES];
@@ -42,7 +47,7 @@ final class TextMatcher {
     record Result(Optional<Hit> hit, boolean isBodySkipped) {}
 
     TextMatcher(String text) {
-        pattern = Pattern.compile(text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+        pattern = Pattern.compile(composed(text), Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     }
 
     /** @param storedBody null if it is too large or could not be read */
@@ -62,10 +67,35 @@ final class TextMatcher {
         message.trail().ifPresent(trail -> searched.put("cause", (trail.reason() + " " + trail.cause()).strip()));
         for (var field : searched.entrySet()) {
             String text = text(field.getValue());
-            Matcher found = pattern.matcher(text);
-            if (found.find()) return new Result(Optional.of(new Hit(field.getKey(), excerpt(text, found))), false);
+            Optional<String> excerpt = find(text);
+            if (excerpt.isEmpty() && text.indexOf('\\') >= 0) excerpt = find(unescaped(text));
+            if (excerpt.isPresent()) return new Result(Optional.of(new Hit(field.getKey(), excerpt.get())), false);
         }
         return new Result(Optional.empty(), whole == null);
+    }
+
+    private Optional<String> find(String stored) {
+        String text = composed(stored);
+        Matcher found = pattern.matcher(text);
+        return found.find() ? Optional.of(excerpt(text, found)) : Optional.empty();
+    }
+
+    /**
+     * Gives an accented letter one form, whether it was sent as one character or with a combining mark. Normalization sorts a
+     * run of marks in quadratic time, so a text with a longer run than any language has is left as it is.
+     */
+    private static String composed(String text) {
+        boolean mayChange = text.chars().anyMatch(c -> c >= FIRST_COMBINING_MARK);
+        return mayChange && !MANY_MARKS.matcher(text).find() ? Normalizer.normalize(text, Normalizer.Form.NFC) : text;
+    }
+
+    /** Resolves the escapes of printable characters in JSON, which many libraries write for all but ASCII. */
+    private static String unescaped(String text) {
+        return JSON_ESCAPE.matcher(text).replaceAll(escape -> {
+            String code = escape.group().substring(1);
+            return Matcher.quoteReplacement(
+                    code.length() == 1 ? code : Character.toString(Integer.parseInt(code.substring(1), 16)));
+        });
     }
 
     private static @Nullable Map<String, @Nullable Object> decode(ByteBuffer head, byte[] storedBody) {
@@ -96,7 +126,15 @@ final class TextMatcher {
                     .map(entry -> entry.getKey() + "=" + text(entry.getValue()))
                     .collect(Collectors.joining(", "));
         }
+        if (value instanceof Double number) return decimal(number);
         return value == null ? "" : value.toString();
+    }
+
+    /** Java uses an exponent from ten million on. The console, like JavaScript, does so only outside this range. */
+    private static String decimal(double number) {
+        String text = Double.toString(number);
+        boolean isPlain = Math.abs(number) >= 1e-6 && Math.abs(number) < 1e21;
+        return isPlain && text.contains("E") ? new BigDecimal(text).stripTrailingZeros().toPlainString() : text;
     }
 
     private static String excerpt(String text, Matcher found) {

@@ -82,6 +82,28 @@ class TextScanTest {
     }
 
     @Test
+    void findsATextThatIsStoredInAnotherNotation() throws Exception {
+        Queue queue = context.createQueue("notations");
+        context.createProducer().send(queue, "{\"name\":\"M\\u00FCller \\ud83d\\ude00\",\"path\":\"eu\\/\\\"north\\\"\"}");
+        context.createProducer().send(queue, "Mu\u0308ller");
+        context.createProducer().send(queue, "M\\\\u00fcller C:\\new \\u12");
+        context.createProducer().setProperty("amount", 12345678.5).send(queue, "");
+        context.createProducer().send(queue, Map.<String, Object>of("rate", 0.00025, "limit", Double.NaN));
+        context.commit();
+
+        for (String name : List.of("müller", "mu\u0308ller"))
+            assertThat(excerpts(name)).containsExactly("{\"name\":\"Müller 😀\",\"path\":\"eu/\"north\"\"}", "Müller");
+        for (String text : List.of("😀", "eu/\"north\"", "eu\\/", "C:\\new", "\\u12", "12345678.5", "rate=0.00025", "NaN"))
+            assertThat(excerpts(text)).as(text).singleElement().asString().contains(text);
+    }
+
+    private List<Object> excerpts(String text) throws IOException {
+        return broker.items("message scan", "text", text, "destination", "notations").stream()
+                .map(match -> match.get("excerpt"))
+                .toList();
+    }
+
+    @Test
     void findsEachCopyOnceAtAnyPageSize() throws Exception {
         for (String destination : List.of("states", "topic://states"))
             broker.call("destination set", "destination", destination, "setting", "retention.time", "value", "1d");
@@ -171,6 +193,24 @@ class TextScanTest {
             assertThat(request.getJMSCorrelationID()).isEqualTo("r-7");
             assertThat(request.getJMSReplyTo()).isEqualTo(context.createTopic("answers"));
             assertThat(request.getJMSDeliveryTime()).isGreaterThanOrEqualTo(request.getJMSTimestamp() + 50);
+        }
+    }
+
+    @Test
+    void aTemporaryReplyToThatIsShownCanBeUsedForAnotherRequest() throws Exception {
+        Queue requests = context.createQueue("repeated");
+        Queue replies = context.createTemporaryQueue();
+        context.createProducer().setJMSReplyTo(replies).send(requests, "first");
+        context.commit();
+        Object place = broker.items("message browse", "queue", "repeated").get(0).get("place");
+        Map<String, Object> shown = broker.call("message show", "queue", "repeated", "place", place);
+        Object replyTo = Json.object(shown.get("headers")).get("JMSReplyTo");
+        assertThat(replyTo).isEqualTo("temp-queue://" + replies.getQueueName());
+        broker.call("message send", "destination", "repeated", "text", "second", "replyTo", replyTo);
+
+        try (JMSConsumer consumer = context.createConsumer(requests)) {
+            for (int i = 0; i < 2; i++) assertThat(consumer.receive(60_000).getJMSReplyTo()).isEqualTo(replies);
+            context.commit();
         }
     }
 }
