@@ -83,7 +83,9 @@ class ClusterCommandsTest {
                     .startsWith("exit code 0\nThe broker at " + second.seed + " is now the leader.");
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
             for (int i = 0; i < 10; i++)
-                assertThat(consumer.receiveBody(String.class, 20_000)).isEqualTo("order " + i);
+                assertThat(consumer.receiveBody(String.class, 20_000))
+                        .as(first.process::errors)
+                        .isEqualTo("order " + i);
         }
         assertThat(cluster(first, "nodes")).startsWith("exit code 0\nID ").contains("leader", "replica", " ms");
         assertThat(cluster(first, "nodes", "-o", "json")).contains("\"freeBytes\": ", "\"behindBytes\": 0");
