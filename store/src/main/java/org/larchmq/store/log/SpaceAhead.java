@@ -14,7 +14,7 @@ import org.larchmq.store.io.StoreException;
 /**
  * Keeps written and synced space ahead of the append position, so that the owner never grows a file and a small flush never
  * pays for metadata. Works in the background in slices, each synced unless the next flush is large anyway; the owner prepares
- * space itself only when it has used up all of it, or copies in bulk. Also watches the free space of the disk. The owner calls
+ * space itself only when it has used up all of it, or writes in bulk. Also watches the free space of the disk. The owner calls
  * everything but {@link #run} and {@link #flushed}.
  *
  * <p>A full disk is no failure here: nothing is lost, and the owner meets it when the space is used up. Every other
@@ -34,6 +34,7 @@ final class SpaceAhead {
     private final Consumer<StoreException> failed;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ByteBuffer zeros;
+    private final BulkAppends bulk = new BulkAppends();
 
     private volatile Segment current;
     private volatile Segment next;
@@ -65,6 +66,7 @@ final class SpaceAhead {
 
     /** Notes that the entries before an offset are durable. Any thread. */
     void flushed(long physicalOffset) {
+        bulk.flushed(Math.max(0, physicalOffset - flushedTo));
         flushedTo = physicalOffset;
     }
 
@@ -72,7 +74,7 @@ final class SpaceAhead {
     void topUp(long endOffset) {
         appendedTo = endOffset;
         if (current == null || aheadBytes() >= settings.allocateAheadBytes() / 2) return;
-        if (problem != null && !isCheckDue()) return;
+        if (problem != null && !isCheckDue() || isLeftToOwner()) return;
         if (!scheduled.compareAndSet(false, true)) return;
         try {
             background.execute(this::run);
@@ -85,7 +87,10 @@ final class SpaceAhead {
     void require(long offset) {
         if (current.allocatedTo() >= offset) return;
         synchronized (this) {
-            while (current.allocatedTo() < offset) extend(current);
+            while (current.allocatedTo() < offset) {
+                if (bulk.isOn()) extend(current, Math.min(current.endOffset(), BulkAppends.stepEnd(offset)), false);
+                else extend(current);
+            }
         }
     }
 
@@ -185,7 +190,11 @@ final class SpaceAhead {
     boolean acceptsMessages(long endOffset) {
         long now = clock.nanoTime();
         boolean due = now - checkedAtNanos >= CHECK_INTERVAL_NANOS;
-        if (due) checkDisk(now);
+        if (due) {
+            checkDisk(now);
+            bulk.checked(endOffset, problem == null ? usableBytes - settings.reservedBytes() : 0);
+            if (problem == null) topUp(endOffset);
+        }
         if (usableBytes < settings.reservedBytes()) {
             if (due) files.deleteSpares();
             return false;
@@ -244,6 +253,7 @@ final class SpaceAhead {
 
     private synchronized boolean allocateSlice() {
         if (closed || current == null || aheadBytes() >= settings.allocateAheadBytes()) return false;
+        if (isLeftToOwner()) return false;
         Segment segment = current;
         if (segment.allocatedTo() < segment.endOffset()) extend(segment);
         else if (next == null) next = create(segment.endOffset());
@@ -251,6 +261,12 @@ final class SpaceAhead {
         else if (next.allocatedTo() < next.endOffset()) extend(next, next.endOffset(), true);
         else return false;
         return true;
+    }
+
+    /** During bulk appends, the background only creates the segment after one that is allocated to its end. */
+    private boolean isLeftToOwner() {
+        Segment segment = current;
+        return bulk.isOn() && (next != null || segment.allocatedTo() < segment.endOffset());
     }
 
     private long aheadBytes() {
