@@ -339,7 +339,9 @@ class RedeliveryCostTest {
                 int before = n - groups;
                 boolean isNext = n % groups == 0 || before < 1 || done.contains(before) || unit.contains(before);
                 assertThat(isNext).as("message %d follows its predecessor", n).isTrue();
-                assertThat(!done.contains(n) && unit.add(n)).as("message %d once", n).isTrue();
+                assertThat(!done.contains(n) && unit.add(n))
+                        .as("message %d once", n)
+                        .isTrue();
                 assertThat(message.getIntProperty("JMSXDeliveryCount")).isEqualTo(++counts[n]);
             }
             boolean succeeds = random.nextBoolean();

@@ -186,7 +186,8 @@ class MessageRulesTest {
                 .isZero();
         assertThat(broker.unsettled(name)).isEqualTo(2);
         assertThat(scheduled()).isEmpty();
-        assertThat(broker.items("message browse", "queue", name, "retained", true)).hasSize(2);
+        assertThat(broker.items("message browse", "queue", name, "retained", true))
+                .hasSize(2);
     }
 
     private void send(Entrance entrance, Map<String, String> properties) throws Exception {

@@ -213,7 +213,8 @@ public final class Administrator {
     /** See {@link DeduplicationWindows#slice}. */
     public DeduplicationWindows.Slice deduplicationIds(boolean isTopic, String name, long from, int maxIds) {
         ShardState state = shard.state();
-        return state.deduplicationWindows().slice(Listings.find(state, isTopic, name).id(), from, maxIds);
+        return state.deduplicationWindows()
+                .slice(Listings.find(state, isTopic, name).id(), from, maxIds);
     }
 
     /** Whether some deduplication ids or outcomes are only in the catalog, which a backup does not copy. */

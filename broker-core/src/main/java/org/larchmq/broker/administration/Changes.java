@@ -127,8 +127,8 @@ public final class Changes {
     /** Fails as {@link #set} would, and changes nothing. Returns what {@link SettingChanges#describeLoss} says. */
     public CompletableFuture<String> checkSetting(String pattern, String name, String value) {
         SettingChanges settings = rooms.settings();
-        return committed(() ->
-                settings.describeLoss(pattern, List.of(name), settings.check(pattern, name, value), state.retentions()));
+        return committed(() -> settings.describeLoss(
+                pattern, List.of(name), settings.check(pattern, name, value), state.retentions()));
     }
 
     /** Like {@link #checkSetting}, for {@link #unset}. */

@@ -51,7 +51,8 @@ final class Reclaims {
         StoredMessage message = dispatcher.message();
         int count = feed.handouts().deliveryCount(priority, offset, inMemory);
         // the client cannot know the followers of a message in an implicit group
-        boolean isImplicit = message.keyHash() == 0 && (waitsForGroup || feed.keyed().isLoadedGrouped());
+        boolean isImplicit =
+                message.keyHash() == 0 && (waitsForGroup || feed.keyed().isLoadedGrouped());
         if (isImplicit
                 || !handOver.selectsLoaded(lane, offset, inMemory)
                 || !consumer.wants(message.buffer(), message.at(), count)

@@ -233,8 +233,7 @@ public final class DestinationPolicy {
     }
 
     /** Returns those of the destinations whose retention would end or shrink if a pattern had other run-time values. */
-    List<Destination> retainingLessWith(
-            String pattern, Map<String, String> values, List<Destination> destinations) {
+    List<Destination> retainingLessWith(String pattern, Map<String, String> values, List<Destination> destinations) {
         catchUp();
         List<Map<String, String>> before =
                 destinations.stream().map(this::textsOf).toList();
@@ -295,7 +294,9 @@ public final class DestinationPolicy {
         var before = resolve(former.ofAll, former.rules, isTopic, destination, isPattern);
         var now = resolve(configured.ofAll(), configuredRules, isTopic, destination, isPattern);
         return LossPrevention.SETTINGS.stream()
-                .filter(new LossPrevention(texts(before.values()), texts(now.values())).settingsToKeep(isTopic)::contains)
+                .filter(
+                        new LossPrevention(texts(before.values()), texts(now.values())).settingsToKeep(isTopic)
+                                ::contains)
                 .map(before::get)
                 .map(each -> new Effective(each.setting, each.text, each.origin + " (former configuration)"))
                 .toList();

@@ -19,7 +19,8 @@ import org.larchmq.broker.state.Subscription;
  * @param messages how many it has; for a queue's retention, an estimate of those that are consumed
  */
 @NullMarked
-public record MessageList(long key, boolean isTopic, String name, @Nullable MessageSource source, long messages) {
+public record MessageList(
+        long key, boolean isTopic, String name, @Nullable MessageSource source, long messages) {
     /** Returns no lists for a destination without messages. Shard thread only. */
     static List<MessageList> of(Destination destination) {
         List<MessageList> lists = new ArrayList<>();

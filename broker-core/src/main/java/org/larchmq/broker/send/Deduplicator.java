@@ -162,14 +162,16 @@ public final class Deduplicator {
     long importIds(Destination destination, int total, int from, byte[] fingerprints) {
         shard.journal().require(FeatureLevel.V2, "importing deduplication IDs");
         int end = from + fingerprints.length / Fingerprint.BYTES;
-        long room = Math.min(windowOf(destination) == 0 ? 0 : windowOf(destination) + TRIM_STEP, maxIds - windows.size());
+        long room =
+                Math.min(windowOf(destination) == 0 ? 0 : windowOf(destination) + TRIM_STEP, maxIds - windows.size());
         long added = 0;
         for (int to = end; to > from; ) {
             int start = (to - 1) / BLOCK_IDS * BLOCK_IDS;
             byte[] block = Arrays.copyOfRange(
                     fingerprints, (start - from) * Fingerprint.BYTES, (to - from) * Fingerprint.BYTES);
             WindowCopied entry = to == total && room > 0 && windows.sizeOf(destination.id()) == 0
-                    ? new WindowCopied(destination.id(), Math.max(0, total - room), total, start, ByteBuffer.wrap(block))
+                    ? new WindowCopied(
+                            destination.id(), Math.max(0, total - room), total, start, ByteBuffer.wrap(block))
                     : windows.fillingOf(destination.id(), start, block);
             if (entry != null) {
                 shard.journal().appendAccepted(entry);

@@ -157,7 +157,10 @@ final class ImportedHolders {
             Destination holder, Trail trail, ImportedMessage message, @Nullable FanOut fanOut, MessageRef content) {
         Detour detour = new Detour(0, Detour.IN_MEMORY, originId(message, trail, holder), trail);
         long queueOffset = state.nextQueueOffset(holder.id(), content.priority());
-        append(holder, message, new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
+        append(
+                holder,
+                message,
+                new MessageForwarded(holder.id(), holder.id(), 0, queueOffset, detour, fanOut, content));
     }
 
     /** Appends a message's entry with its original store time, by which seeks find it and retention trims it. */

@@ -106,8 +106,10 @@ class BranchHoldingsTest {
         fixture.makeRoom();
         holdings.giveBackFailed();
 
-        for (int offset = 0; offset < 3; offset++) assertThat(orders.logged(4).attempts(offset)).isOne();
-        for (int offset = 0; offset < 2; offset++) assertThat(orders.inMemory(4).attempts(offset)).isOne();
+        for (int offset = 0; offset < 3; offset++)
+            assertThat(orders.logged(4).attempts(offset)).isOne();
+        for (int offset = 0; offset < 2; offset++)
+            assertThat(orders.inMemory(4).attempts(offset)).isOne();
         assertThat(fixture.receive("orders")).containsExactly("1x2", "2x2", "3x2", "4x2", "5x2");
     }
 

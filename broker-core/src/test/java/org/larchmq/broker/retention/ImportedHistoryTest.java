@@ -20,7 +20,17 @@ class ImportedHistoryTest extends RetainedOrders {
         long since = retention().sinceMillis() - 6 * DAY;
         for (int day : List.of(0, 3)) {
             var imported = new ImportedMessage(
-                    false, "orders", List.of(), true, true, null, null, false, since + day * DAY, since, encoded("any"));
+                    false,
+                    "orders",
+                    List.of(),
+                    true,
+                    true,
+                    null,
+                    null,
+                    false,
+                    since + day * DAY,
+                    since,
+                    encoded("any"));
             broker.administer(admin -> admin.changes().importMessages(List.of(imported), "", false));
         }
 

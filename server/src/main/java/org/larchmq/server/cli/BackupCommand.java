@@ -155,7 +155,8 @@ final class BackupCommand implements Callable<Integer> {
     private Map<String, Object> status() {
         try {
             Optional<RunningBroker> broker = RunningBroker.read(data.directory())
-                    .filter(found -> !found.adminUrl().isEmpty() && found.process().isPresent());
+                    .filter(found ->
+                            !found.adminUrl().isEmpty() && found.process().isPresent());
             return broker.isEmpty() ? Map.of() : AdminClient.of(broker.get()).call("status", Map.of());
         } catch (IOException | AdminException e) {
             return Map.of();

@@ -109,8 +109,7 @@ final class Commands {
             case "config" -> new ConfigCommand();
             case "user" -> new UserCommand();
             case "accesskey" ->
-                OperationCommand.named(
-                        name, "Create, list and delete the access keys of RocketMQ clients.", arguments);
+                OperationCommand.named(name, "Create, list and delete the access keys of RocketMQ clients.", arguments);
             case "role" -> new RoleCommand();
             case "permission" -> new PermissionCommand();
             case "tls" ->

@@ -101,7 +101,8 @@ final class ExportCommand implements Callable<Integer> {
         if (destinations.isEmpty() && selector.isEmpty() && !definitions && !complete && exported.hasMoreToCopy()) {
             spec.commandLine()
                     .getErr()
-                    .println("Subscriptions, settings and retained messages are left out. To copy them, add --complete.");
+                    .println(
+                            "Subscriptions, settings and retained messages are left out. To copy them, add --complete.");
         }
         spec.commandLine()
                 .getErr()

@@ -98,7 +98,8 @@ final class ImportCommand implements Callable<Integer> {
         Thread hook = new Thread(() -> {
             isInterrupted.set(true);
             String unknown = "larchmq: the import was interrupted, and the broker does not answer";
-            String text = outcome.completeOnTimeout(unknown, 1, TimeUnit.MINUTES).join();
+            String text =
+                    outcome.completeOnTimeout(unknown, 1, TimeUnit.MINUTES).join();
             spec.commandLine().getErr().println(Tables.printable(text));
             spec.commandLine().getErr().flush();
         });

@@ -70,7 +70,9 @@ final class SearchResults {
             String next = String.valueOf(answer.get("next"));
             if (isForPeople) {
                 err.println("Scanned " + Words.count(scanned, "message")
-                        + (!next.isEmpty() && answer.get("stored") instanceof Long all ? " of about %,d".formatted(all) : ""));
+                        + (!next.isEmpty() && answer.get("stored") instanceof Long all
+                                ? " of about %,d".formatted(all)
+                                : ""));
             }
             if (next.isEmpty() || items.size() >= limit) break;
             continued.put("after", next);

@@ -59,7 +59,8 @@ final class SqlCommand implements Callable<Integer> {
         TimeLimit limit = new TimeLimit(fixedLimit());
         PrintWriter out = limit.excluding(spec.commandLine().getOut());
         try {
-            MessageQuery.run(broker.client(), query, limit, warnings, rows -> new ResultPrinter(rows, out).print(format));
+            MessageQuery.run(
+                    broker.client(), query, limit, warnings, rows -> new ResultPrinter(rows, out).print(format));
         } catch (SQLException e) {
             throw new CommandException(ExitCodes.USAGE, "the query failed: " + Tables.printable(e.getMessage()), e);
         }

@@ -86,7 +86,8 @@ final class ConfigFile {
 
     private ScalarNode nameOf(NodeTuple tuple) {
         Origin origin = at(tuple.getKeyNode().getStartMark());
-        if (!(tuple.getKeyNode() instanceof ScalarNode key)) throw new ConfigException(origin + ": a name must be plain text");
+        if (!(tuple.getKeyNode() instanceof ScalarNode key))
+            throw new ConfigException(origin + ": a name must be plain text");
         if (key.getValue().equals("<<")) {
             throw new ConfigException(origin + ": the merge key '<<' is not supported; write the settings out, or use"
                     + " an alias as the whole value");
@@ -180,7 +181,8 @@ final class ConfigFile {
 
     private static String checkLength(String what, String text, Origin origin) {
         if (text.length() <= MAX_VALUE_CHARS) return text;
-        throw new ConfigException(origin + ": " + what + " is longer than the limit of " + MAX_VALUE_CHARS + " characters");
+        throw new ConfigException(
+                origin + ": " + what + " is longer than the limit of " + MAX_VALUE_CHARS + " characters");
     }
 
     private static boolean isNothing(Node node) {

@@ -67,9 +67,7 @@ public final class LineFormatter {
         }
         if ((present & MessageLayout.HAS_REPLY_TO) != 0) {
             DestinationKind kind = DestinationKind.of(in.getUnsignedByte());
-            fields.put(
-                    "replyTo",
-                    ReplyAddress.format(kind, in.getShortString()));
+            fields.put("replyTo", ReplyAddress.format(kind, in.getShortString()));
         }
         if ((present & MessageLayout.HAS_TYPE) != 0) fields.put("jmsType", in.getString());
         if ((present & MessageLayout.HAS_OPAQUE) != 0) {

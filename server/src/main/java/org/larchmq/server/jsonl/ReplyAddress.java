@@ -21,7 +21,8 @@ public final class ReplyAddress {
     public static org.larchmq.protocol.message.Address parse(String text, Function<String, Address> parser) {
         boolean isTemporary = text.startsWith(TEMPORARY + "queue://") || text.startsWith(TEMPORARY + "topic://");
         Address address = parser.apply(isTemporary ? text.substring(TEMPORARY.length()) : text);
-        DestinationKind temporary = address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
+        DestinationKind temporary =
+                address.isTopic() ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
         return new org.larchmq.protocol.message.Address(isTemporary ? temporary : address.kind(), address.name());
     }
 }

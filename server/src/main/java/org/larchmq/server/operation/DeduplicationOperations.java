@@ -20,8 +20,8 @@ public final class DeduplicationOperations {
             .or(0L);
     private static final Parameter<Long> TOTAL =
             Parameter.number("total", "The number of IDs in all parts.", 1, Integer.MAX_VALUE);
-    private static final Parameter<String> HASHES =
-            Parameter.text("base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * DeduplicationWindows.ID_BYTES);
+    private static final Parameter<String> HASHES = Parameter.text(
+            "base64", "The hashes of the IDs, 16 bytes each.", 2 * PART_IDS * DeduplicationWindows.ID_BYTES);
 
     /** @param next the {@code from} of the following part; 0 after the last */
     public record DeduplicationIds(byte[] base64, long next) {}

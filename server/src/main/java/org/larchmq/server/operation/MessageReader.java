@@ -149,9 +149,7 @@ final class MessageReader {
                             : in.getString());
         }
         if ((present & MessageLayout.HAS_REPLY_TO) != 0)
-            into.put(
-                    "JMSReplyTo",
-                    ReplyAddress.format(DestinationKind.of(in.getUnsignedByte()), in.getShortString()));
+            into.put("JMSReplyTo", ReplyAddress.format(DestinationKind.of(in.getUnsignedByte()), in.getShortString()));
         if ((present & MessageLayout.HAS_TYPE) != 0) into.put("JMSType", in.getString());
         String foreignId = OptionalHeaders.foreignId(message, 0);
         if (foreignId != null) into.put("JMSMessageID", foreignId);

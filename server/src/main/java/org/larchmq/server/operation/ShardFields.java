@@ -44,9 +44,8 @@ public final class ShardFields {
         if (Operations.all().stream()
                         .anyMatch(each -> each.result() == type && each.scope().changesMetadata())
                 || users.stream()
-                        .anyMatch(each ->
-                                !each.isList()
-                                        && Set.of(Scope.ROWS, Scope.SUMMARY, Scope.SCAN).contains(each.scope())))
+                        .anyMatch(each -> !each.isList()
+                                && Set.of(Scope.ROWS, Scope.SUMMARY, Scope.SCAN).contains(each.scope())))
             added.add(Missing.class);
         if (type == Outcome.class) added.add(StartedJobs.class);
         if (type == DestinationOperations.DestinationDetails.class) added.add(Partitions.class);

@@ -134,7 +134,9 @@ final class TextMatcher {
     private static String decimal(double number) {
         String text = Double.toString(number);
         boolean isPlain = Math.abs(number) >= 1e-6 && Math.abs(number) < 1e21;
-        return isPlain && text.contains("E") ? new BigDecimal(text).stripTrailingZeros().toPlainString() : text;
+        return isPlain && text.contains("E")
+                ? new BigDecimal(text).stripTrailingZeros().toPlainString()
+                : text;
     }
 
     private static String excerpt(String text, Matcher found) {

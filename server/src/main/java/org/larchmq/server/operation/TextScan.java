@@ -143,7 +143,8 @@ public final class TextScan {
         lists.clear();
         lists.addAll(page.items());
         hasMoreLists = !page.next().isEmpty();
-        if (!lists.isEmpty() && lists.element().key() != key) beginAt(lists.element().key());
+        if (!lists.isEmpty() && lists.element().key() != key)
+            beginAt(lists.element().key());
         return page.total();
     }
 

@@ -24,7 +24,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         List<String> problems = new ArrayList<>();
         String level = environment.getOrDefault(LEVEL_VARIABLE, "");
         if (!level.isEmpty() && Level.toLevel(level, null) == null)
-            problems.add(LEVEL_VARIABLE + " is '" + level + "', so INFO applies. Remedy: use DEBUG, INFO, WARN or ERROR");
+            problems.add(
+                    LEVEL_VARIABLE + " is '" + level + "', so INFO applies. Remedy: use DEBUG, INFO, WARN or ERROR");
         String format = environment.getOrDefault(FORMAT_VARIABLE, "");
         if (!format.matches("(?i)|json|text"))
             problems.add(FORMAT_VARIABLE + " is '" + format + "', so text is written. Remedy: use json or text");

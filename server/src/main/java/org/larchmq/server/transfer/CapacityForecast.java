@@ -96,7 +96,9 @@ final class CapacityForecast {
         create(defined.topic());
         if (isPattern(defined.topic()) && !defined.literal()) patterns.add(defined.topic());
         SubscriptionRef named = new SubscriptionRef(defined.name(), Optional.of(defined.clientId()));
-        definedSubscriptions.computeIfAbsent(defined.topic(), topic -> new ArrayList<>()).add(named);
+        definedSubscriptions
+                .computeIfAbsent(defined.topic(), topic -> new ArrayList<>())
+                .add(named);
         Holder holder = holders.get(defined.topic());
         if (holder != null && holder.limits().hasAny()) holder.backlogs().putIfAbsent(named, new Backlog());
     }
@@ -194,7 +196,8 @@ final class CapacityForecast {
             backlog.bytes += encoded.limit();
             if (MessageLayout.isLarge(encoded, 0)) backlog.bytes += ImportPass.number(state, "bodyBytes");
             if (state.get("time") instanceof String time) {
-                long ageMillis = System.currentTimeMillis() - Instant.parse(time).toEpochMilli();
+                long ageMillis =
+                        System.currentTimeMillis() - Instant.parse(time).toEpochMilli();
                 backlog.ageMillis = Math.max(backlog.ageMillis, ageMillis);
             }
         }

@@ -25,7 +25,9 @@ sealed interface Definition {
             case "setting" -> Setting.parse(line);
             case "subscription" -> Subscription.parse(line);
             case "deduplication" -> Ids.parse(line);
-            default -> throw new IllegalArgumentException("'define' must be destination, setting, subscription or deduplication");
+            default ->
+                throw new IllegalArgumentException(
+                        "'define' must be destination, setting, subscription or deduplication");
         };
     }
 
@@ -81,7 +83,11 @@ sealed interface Definition {
             byte[] hashes = fields.bytes("base64");
             if (hashes.length == 0) throw new IllegalArgumentException("'base64' is empty");
             DeduplicationOperations.checkPart(total, from, hashes.length);
-            return new Ids(fields.address("destination"), total, from, Base64.getEncoder().encodeToString(hashes));
+            return new Ids(
+                    fields.address("destination"),
+                    total,
+                    from,
+                    Base64.getEncoder().encodeToString(hashes));
         }
 
         @Override

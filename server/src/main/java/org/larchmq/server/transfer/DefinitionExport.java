@@ -48,8 +48,7 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
             // a pattern comes with its subscriptions, but its retention outlives them
             if (!isPattern(address) || (subscriptions.isEmpty() && withRetention.contains(address)))
                 before.add(new Definition.Destination(address, isPattern(address)));
-            for (Map<String, Object> row : subscriptions)
-                before.add(subscription(address, row));
+            for (Map<String, Object> row : subscriptions) before.add(subscription(address, row));
         }
         return new DefinitionExport(before, after);
     }
@@ -75,8 +74,11 @@ record DefinitionExport(List<Definition> beforeMessages, List<Definition> afterM
         List<Definition> parts = new ArrayList<>();
         for (int from = 0; from < total; from += DeduplicationOperations.PART_IDS) {
             int end = Math.min(total, from + DeduplicationOperations.PART_IDS);
-            byte[] part = Arrays.copyOfRange(hashes, from * DeduplicationWindows.ID_BYTES, end * DeduplicationWindows.ID_BYTES);
-            parts.add(0, new Definition.Ids(address, total, from, Base64.getEncoder().encodeToString(part)));
+            byte[] part = Arrays.copyOfRange(
+                    hashes, from * DeduplicationWindows.ID_BYTES, end * DeduplicationWindows.ID_BYTES);
+            parts.add(
+                    0,
+                    new Definition.Ids(address, total, from, Base64.getEncoder().encodeToString(part)));
         }
         return parts;
     }

@@ -63,7 +63,8 @@ final class DefinitionImport {
         if (definition instanceof Setting setting) set(setting);
         else if (definition instanceof Definition.Ids ids) remember(ids);
         else if (definition instanceof Subscription subscription) subscribe(subscription);
-        else if (definition instanceof Definition.Destination named && named.isWildcard()) createPattern(named.address());
+        else if (definition instanceof Definition.Destination named && named.isWildcard())
+            createPattern(named.address());
         else create(((Definition.Destination) definition).address());
     }
 
@@ -126,7 +127,8 @@ final class DefinitionImport {
         Optional<Address> endangered = existingData.endangeredBy(wanted, addedSettings);
         if (endangered.isPresent()) {
             warnings.accept("Left out " + wanted.name() + "=" + value + " of " + wanted.pattern()
-                    + ", which could delete data of " + endangered.get() + "; 'larchmq destination set' would apply it");
+                    + ", which could delete data of " + endangered.get()
+                    + "; 'larchmq destination set' would apply it");
             return;
         }
         if (runTimeValues().size() >= DestinationRules.MAX_RUN_TIME_VALUES) {

@@ -46,8 +46,9 @@ final class ExistingData {
             }
             Map<String, String> after = new HashMap<>(before);
             after.put(wanted.name(), wanted.value());
-            if (!new LossPrevention(before, after).settingsToKeep(address.isTopic()).isEmpty())
-                return Optional.of(address);
+            if (!new LossPrevention(before, after)
+                    .settingsToKeep(address.isTopic())
+                    .isEmpty()) return Optional.of(address);
         }
         return Optional.empty();
     }

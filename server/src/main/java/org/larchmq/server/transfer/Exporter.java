@@ -126,7 +126,8 @@ public final class Exporter {
     private Set<Address> deadLetterQueues() throws IOException {
         Set<Address> found = new LinkedHashSet<>();
         for (Map<String, Object> row : new PageCursor(client, "destination list", Map.of()).remaining()) {
-            if (Boolean.TRUE.equals(row.get("forDeadLetters"))) found.add(Address.parse(String.valueOf(row.get("destination"))));
+            if (Boolean.TRUE.equals(row.get("forDeadLetters")))
+                found.add(Address.parse(String.valueOf(row.get("destination"))));
         }
         return found;
     }
@@ -190,8 +191,9 @@ public final class Exporter {
             if (backlogs.isEmpty()) state.put("consumed", true);
             else if (retainedSince != null) state.put("retained", isRetained);
             Object time = message.state().get("time");
-            if (isComplete && time != null && Boolean.TRUE.equals(message.fields().get("persistent")))
-                state.put("storedAt", time);
+            if (isComplete
+                    && time != null
+                    && Boolean.TRUE.equals(message.fields().get("persistent"))) state.put("storedAt", time);
             // a selection does not cover the range
             if (retainedSince != null && selectsAll()) state.put("retainedSince", retainedSince);
             if (backlogs.isEmpty()) backlogs.add(Map.of("queue", address));

@@ -58,7 +58,8 @@ abstract class ImportPass implements FileEntries.Handler {
         if (line.get(Definition.FIELD) == null) {
             if (target != null) {
                 line.put("destination", target.toString());
-                line.keySet().removeAll(List.of("subscription", "clientId", "subscriptions", "storedAt", "retainedSince"));
+                line.keySet()
+                        .removeAll(List.of("subscription", "clientId", "subscriptions", "storedAt", "retainedSince"));
             }
             message(number, line);
         } else if (target == null) {
@@ -83,7 +84,11 @@ abstract class ImportPass implements FileEntries.Handler {
                 ? 0
                 : message.content().expirationMillis();
         boolean isExpired = expiration != 0 && expiration <= System.currentTimeMillis();
-        return new Pending(number, json.toString(UTF_8), Math.max(1, message.subscriptions().size()), isExpired);
+        return new Pending(
+                number,
+                json.toString(UTF_8),
+                Math.max(1, message.subscriptions().size()),
+                isExpired);
     }
 
     static int sizeBytes(Pending line) {
@@ -109,7 +114,10 @@ abstract class ImportPass implements FileEntries.Handler {
             List<Pending> accepted = batch.subList(0, (int) number(result, "imported"));
             boolean isRejected = accepted.isEmpty() || !"".equals(result.get("rejection"));
             messages += accepted.stream().mapToLong(Pending::copies).sum();
-            expired += accepted.stream().filter(Pending::isExpired).mapToLong(Pending::copies).sum();
+            expired += accepted.stream()
+                    .filter(Pending::isExpired)
+                    .mapToLong(Pending::copies)
+                    .sum();
             withoutReceiver += number(result, "withoutReceiver");
             withoutOrigin += number(result, "withoutOrigin");
             duplicates += number(result, "duplicates");

@@ -92,7 +92,10 @@ class BackupCommandTest {
             broker.addUser("ann");
             assertSucceeds(broker.larchmq("backup", backup.toString()));
             assertThat(broker.larchmq("backup", backup.toString()).err()).contains("exists already");
-            assertThat(broker.larchmq("backup", broker.data.resolve("commitlog/copy").toString()).err())
+            assertThat(broker.larchmq(
+                                    "backup",
+                                    broker.data.resolve("commitlog/copy").toString())
+                            .err())
                     .contains("inside the data directory");
         }
         assertThat(new UsersFile(backup.resolve("users.yaml")).rules().findUser("ann"))

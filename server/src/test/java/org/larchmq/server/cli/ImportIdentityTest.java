@@ -233,7 +233,8 @@ class ImportIdentityTest {
         try (var source = new AdministeredBroker(directory.resolve("plain")).start()) {
             source.call("destination set", "destination", "topic://t", "setting", "retention.time", "value", "1d");
             for (String name : List.of("x", "y")) source.call("subscription create", "topic", "t", "name", name);
-            source.larchmq("import", file("{'destination':'topic://t','consumed':true}", "{'destination':'topic://t'}"));
+            source.larchmq(
+                    "import", file("{'destination':'topic://t','consumed':true}", "{'destination':'topic://t'}"));
             Path plain = directory.resolve("plain.jsonl");
 
             assertThat(source.larchmq("export", "--file=" + plain).err())
@@ -241,7 +242,8 @@ class ImportIdentityTest {
                     .endsWith("Exported 2 messages" + System.lineSeparator());
 
             assertThat(Files.readAllLines(plain))
-                    .map(line -> String.join(" ", Json.readObject(line.getBytes(UTF_8)).keySet()))
+                    .map(line -> String.join(
+                            " ", Json.readObject(line.getBytes(UTF_8)).keySet()))
                     .hasSize(2)
                     .containsOnly(
                             "destination subscription clientId id timestamp priority persistent properties bodyType body");
@@ -289,13 +291,15 @@ class ImportIdentityTest {
             assertThat(waiting.receiveBody(String.class, 60_000)).isEqualTo("third");
         }
 
-        assertThat(broker.items("destination retention", "destination", "events").get(0))
+        assertThat(broker.items("destination retention", "destination", "events")
+                        .get(0))
                 .containsEntry("since", since.toString())
                 .containsEntry("truncated", false);
         ok("seek", "events", "--to=" + second, "--yes");
         assertThat(bodies("events")).containsExactly("second", "third");
         assertThat(bodies("topic://gone.>", "retained", true)).containsExactly("orphan");
-        assertThat(broker.items("subscription list", "destination", "topic://gone.>")).isEmpty();
+        assertThat(broker.items("subscription list", "destination", "topic://gone.>"))
+                .isEmpty();
     }
 
     @Test
@@ -373,7 +377,10 @@ class ImportIdentityTest {
                     assertThat(refused("import", file(lines), "--dry-run")).startsWith(stop + ": ");
                     assertThat(broker.larchmq("import", file(lines)).err()).contains(stop + " was rejected");
                 });
-        assertThat(refused("import", file("{'destination':'aged','storedAt':'2020-01-01T00:00Z'}\n".repeat(2)), "--dry-run"))
+        assertThat(refused(
+                        "import",
+                        file("{'destination':'aged','storedAt':'2020-01-01T00:00Z'}\n".repeat(2)),
+                        "--dry-run"))
                 .contains("line 2: queue://aged would exceed limit.age");
     }
 

@@ -24,7 +24,8 @@ class RetentionChangeTest {
             assertThat(run(broker, "set events.b retention.size 1B --dry-run")).contains(WARNING);
             assertThat(run(broker, "unset events.> --dry-run")).contains("Would unset", WARNING);
             assertThat(run(broker, "set events.> retention.time 8d")).doesNotContain("shortens");
-            assertThat(broker.items("message browse", "queue", "events.b", "retained", true)).hasSize(3);
+            assertThat(broker.items("message browse", "queue", "events.b", "retained", true))
+                    .hasSize(3);
 
             assertThat(run(broker, "unset events.>")).contains("Unset", WARNING);
             assertThat(broker.items("destination retention")).hasSize(1);

@@ -187,7 +187,8 @@ class SqlCommandTest {
         String query = "SELECT CAST(JSON_VALUE('[12.75]', '$[0]') AS %s)";
 
         assertThat(broker.larchmq("sql", query.formatted("decimal")).err()).contains("round to whole numbers");
-        assertThat(broker.larchmq("sql", query.formatted("DECIMAL(9, 2)")).err()).isEmpty();
+        assertThat(broker.larchmq("sql", query.formatted("DECIMAL(9, 2)")).err())
+                .isEmpty();
     }
 
     private static String nestedSubqueries(int levels) {

@@ -123,7 +123,8 @@ class ConfigInputTest {
 
     @Test
     void aHugeValueIsRefusedWithoutBeingQuoted() {
-        for (String huge : List.of("store.flush: " + "x".repeat(70_000), "redelivery.delays: [" + "1s,".repeat(30_000) + "]"))
+        for (String huge :
+                List.of("store.flush: " + "x".repeat(70_000), "redelivery.delays: [" + "1s,".repeat(30_000) + "]"))
             assertThatThrownBy(() -> load(huge)).hasMessageMatching(".*:1: \\S+ is longer than .*65536 characters");
     }
 

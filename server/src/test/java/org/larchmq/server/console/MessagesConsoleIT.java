@@ -85,8 +85,12 @@ class MessagesConsoleIT extends ConsoleFixture {
                 .type("correlationId", "request-7")
                 .type("replyTo", "answers")
                 .type("delay", "2h");
-        browser.type("properties", "region=eu\nurgent: yes").clickIn("//dialog", "Send").sees("Line 2 of the properties");
-        browser.type("properties", "region=eu\nregion=us").clickIn("//dialog", "Send").sees("'region' is given twice");
+        browser.type("properties", "region=eu\nurgent: yes")
+                .clickIn("//dialog", "Send")
+                .sees("Line 2 of the properties");
+        browser.type("properties", "region=eu\nregion=us")
+                .clickIn("//dialog", "Send")
+                .sees("'region' is given twice");
         browser.type("properties", "region=eu\n\nnote=").confirm("Send", "due at");
 
         browser.search("larch board").type("scanned", "orders").click("Scan").sees("Paused: 50 results");

@@ -194,7 +194,9 @@ class ShardedOperationsTest {
         assertThat(exits(ExitCodes.CONFLICT, "message move keyed.jobs billing.archive --yes"))
                 .contains("main, c");
         assertThat(b.unsettled("keyed.jobs")).isEqualTo(MESSAGES - 1);
-        Object onC = items("message/browse", "queue", "keyed.jobs", "shard", "c").get(0).get("place");
+        Object onC = items("message/browse", "queue", "keyed.jobs", "shard", "c")
+                .get(0)
+                .get("place");
         assertThat(exits(ExitCodes.CONFLICT, "message copy keyed.jobs billing.archive --yes --place", onC))
                 .contains("not on shard c");
         run("destination create keyed.copies --shard b");

@@ -84,7 +84,8 @@ class TextScanTest {
     @Test
     void findsATextThatIsStoredInAnotherNotation() throws Exception {
         Queue queue = context.createQueue("notations");
-        context.createProducer().send(queue, "{\"name\":\"M\\u00FCller \\ud83d\\ude00\",\"path\":\"eu\\/\\\"north\\\"\"}");
+        context.createProducer()
+                .send(queue, "{\"name\":\"M\\u00FCller \\ud83d\\ude00\",\"path\":\"eu\\/\\\"north\\\"\"}");
         context.createProducer().send(queue, "Mu\u0308ller");
         context.createProducer().send(queue, "M\\\\u00fcller C:\\new \\u12");
         context.createProducer().setProperty("amount", 12345678.5).send(queue, "");
@@ -93,7 +94,8 @@ class TextScanTest {
 
         for (String name : List.of("müller", "mu\u0308ller"))
             assertThat(excerpts(name)).containsExactly("{\"name\":\"Müller 😀\",\"path\":\"eu/\"north\"\"}", "Müller");
-        for (String text : List.of("😀", "eu/\"north\"", "eu\\/", "C:\\new", "\\u12", "12345678.5", "rate=0.00025", "NaN"))
+        for (String text :
+                List.of("😀", "eu/\"north\"", "eu\\/", "C:\\new", "\\u12", "12345678.5", "rate=0.00025", "NaN"))
             assertThat(excerpts(text)).as(text).singleElement().asString().contains(text);
     }
 
@@ -202,14 +204,16 @@ class TextScanTest {
         Queue replies = context.createTemporaryQueue();
         context.createProducer().setJMSReplyTo(replies).send(requests, "first");
         context.commit();
-        Object place = broker.items("message browse", "queue", "repeated").get(0).get("place");
+        Object place =
+                broker.items("message browse", "queue", "repeated").get(0).get("place");
         Map<String, Object> shown = broker.call("message show", "queue", "repeated", "place", place);
         Object replyTo = Json.object(shown.get("headers")).get("JMSReplyTo");
         assertThat(replyTo).isEqualTo("temp-queue://" + replies.getQueueName());
         broker.call("message send", "destination", "repeated", "text", "second", "replyTo", replyTo);
 
         try (JMSConsumer consumer = context.createConsumer(requests)) {
-            for (int i = 0; i < 2; i++) assertThat(consumer.receive(60_000).getJMSReplyTo()).isEqualTo(replies);
+            for (int i = 0; i < 2; i++)
+                assertThat(consumer.receive(60_000).getJMSReplyTo()).isEqualTo(replies);
             context.commit();
         }
     }

@@ -38,7 +38,15 @@ class ClusterRoundTripTest {
     void aKillChangesNothing(long seed) throws Exception {
         Path data = Expectation.configured(directory.resolve("data"));
         Expectation expectation;
-        try (LarchProcess process = LarchProcess.main(directory, "start", "--data", data.toString(), "--port", "0", "--config", data.resolve("larchmq.yaml").toString())) {
+        try (LarchProcess process = LarchProcess.main(
+                directory,
+                "start",
+                "--data",
+                data.toString(),
+                "--port",
+                "0",
+                "--config",
+                data.resolve("larchmq.yaml").toString())) {
             process.awaitReady();
             expectation = fill(TestedBroker.at(data), seed);
             process.kill();
@@ -52,7 +60,9 @@ class ClusterRoundTripTest {
     @MethodSource("seeds")
     void aFailoverChangesNothing(long seed) throws Exception {
         try (TestBrokers brokers = new TestBrokers(directory)) {
-            brokers.startThree("--config", Expectation.configured(directory).resolve("larchmq.yaml").toString());
+            brokers.startThree(
+                    "--config",
+                    Expectation.configured(directory).resolve("larchmq.yaml").toString());
             Expectation expectation = fill(TestedBroker.at(brokers.get(0).data), seed);
             brokers.get(0).process.kill();
             expectation.verify(TestedBroker.at(brokers.leader().data), "a failover", LOST_IN_A_CRASH);
@@ -83,7 +93,9 @@ class ClusterRoundTripTest {
     }
 
     private static String phase(TestedBroker broker) throws IOException {
-        return (String) Json.object(broker.call("placement show", "pattern", ">").get("rule")).get("phase");
+        return (String)
+                Json.object(broker.call("placement show", "pattern", ">").get("rule"))
+                        .get("phase");
     }
 
     private static void run(AdministeredBroker broker, String command) {

@@ -92,7 +92,10 @@ final class Observation {
             sources.add(Json.of("queue", address, "delayed", true));
             for (Map<String, Object> range : broker.items("destination retention", "destination", address)) {
                 add(address + " retains " + range.get("messages"));
-                add(address + " retains since " + range.get("since"), Aspect.STORE_TIMES, Aspect.START_OF_RETAINED_RANGE);
+                add(
+                        address + " retains since " + range.get("since"),
+                        Aspect.STORE_TIMES,
+                        Aspect.START_OF_RETAINED_RANGE);
                 sources.add(Json.of("queue", address, "retained", true));
             }
             for (Map<String, Object> source : sources) readMessages(source);

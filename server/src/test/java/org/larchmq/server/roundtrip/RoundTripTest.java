@@ -93,7 +93,8 @@ class RoundTripTest {
 
     private static AdministeredBroker apply(Operation operation, Original original, Path data) throws Exception {
         switch (operation) {
-            case GRACEFUL_RESTART, UNRELATED_CHANGES, DRY_RUNS_AND_REFUSALS -> copy(original.data(), data, file -> true);
+            case GRACEFUL_RESTART, UNRELATED_CHANGES, DRY_RUNS_AND_REFUSALS ->
+                copy(original.data(), data, file -> true);
             case LOST_CATALOG -> copy(original.data(), data, file -> !file.startsWith("catalog"));
             case RESTORE, RESTORE_WITHOUT_CONFIGURATION -> copy(original.backup(), data, file -> true);
             case EXPORT_AND_IMPORT -> {}
@@ -137,7 +138,9 @@ class RoundTripTest {
             assertThat(run(broker, command).exitCode()).as(command).isNotZero();
         }
         // The limit of 'archive' refuses the file.
-        assertThat(broker.larchmq("import", original.export().toString(), "--dry-run").exitCode()).isNotZero();
+        assertThat(broker.larchmq("import", original.export().toString(), "--dry-run")
+                        .exitCode())
+                .isNotZero();
     }
 
     private static Ran run(AdministeredBroker broker, String command) {

@@ -30,7 +30,8 @@ class BulkAppendsTest {
     private long confirmed;
 
     private void open() {
-        log = new CommitLog(new Machine(disk, clock, Runnable::run, LogFixture.SALTS), "commitlog", SETTINGS, SegmentHead.NONE);
+        log = new CommitLog(
+                new Machine(disk, clock, Runnable::run, LogFixture.SALTS), "commitlog", SETTINGS, SegmentHead.NONE);
         LogFixture.recover(log, 0);
     }
 
@@ -119,6 +120,7 @@ class BulkAppendsTest {
     private void assertRecovers(SimulatedDisk after) {
         List<Long> numbers = LogFixture.recover(LogFixture.create(after, SETTINGS, SegmentHead.NONE), 0);
         assertThat(numbers).hasSizeGreaterThanOrEqualTo((int) confirmed);
-        assertThat(numbers).isEqualTo(LongStream.range(0, numbers.size()).boxed().toList());
+        assertThat(numbers)
+                .isEqualTo(LongStream.range(0, numbers.size()).boxed().toList());
     }
 }

@@ -122,8 +122,8 @@ final class Requeue {
     void makeWay(ByteWriter out) {
         AckGroups unseen = AckGroups.begin(out, FrameType.RETURN, 0, 0);
         for (Part part : parts) {
-            AckRanges back = part.consumer.dropIf(message ->
-                    part.failedGroups.include(message) || (message.redelivered() && part.ofBranch.contains(idOf(message))));
+            AckRanges back = part.consumer.dropIf(message -> part.failedGroups.include(message)
+                    || (message.redelivered() && part.ofBranch.contains(idOf(message))));
             unseen.add(part.consumer.id(), part.consumer.lastSeen(), back);
         }
         unseen.end();
