@@ -209,24 +209,27 @@ class SecuredTlsTest {
         alice().close();
     }
 
+    /** Has its own broker, because the abandoned hash would delay the other tests' logins. */
     @Test
     @Tag("slow")
-    void guessesWhoseAnswerIsNotAwaitedCountToo() throws Exception {
-        String slow = ScramVerifier.of("right", 2_000_000).text();
-        server.change(rules -> rules.withUser("slow", user -> user.withVerifier(slow)));
-        for (int i = 0; i < 10; i++) {
-            String guess = "PLAIN guess" + i;
-            try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", server.broker.port()))) {
-                peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
-                peer.read(FrameType.CHALLENGE);
-                peer.write(FrameType.AUTH, out -> out.putShortString(guess));
+    void guessesWhoseAnswerIsNotAwaitedCountToo(@TempDir Path data) throws Exception {
+        String slow = ScramVerifier.of("right", 200_000).text();
+        try (SecuredBroker own = new SecuredBroker(data, TlsSettings.NONE, Mechanism.values())) {
+            own.change(rules -> rules.withUser("slow", user -> user.withVerifier(slow)));
+            for (int i = 0; i < 10; i++) {
+                String guess = "PLAIN guess" + i;
+                try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", own.broker.port()))) {
+                    peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
+                    peer.read(FrameType.CHALLENGE);
+                    peer.write(FrameType.AUTH, out -> out.putShortString(guess));
+                }
             }
+            SecuredBroker.await(() -> {
+                try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", own.broker.port()))) {
+                    peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
+                    return peer.read().type() == FrameType.FATAL;
+                }
+            });
         }
-        SecuredBroker.await(() -> {
-            try (WirePeer peer = new WirePeer(new Socket("127.0.0.1", server.broker.port()))) {
-                peer.write(Frames.Hello.once("", "slow", "", "test", 0)::encode);
-                return peer.read().type() == FrameType.FATAL;
-            }
-        });
     }
 }

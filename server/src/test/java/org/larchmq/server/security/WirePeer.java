@@ -55,13 +55,18 @@ final class WirePeer implements AutoCloseable {
 
     ByteReader read(FrameType expected) {
         Frame frame = read();
-        assertThat(frame.type).isEqualTo(expected);
+        assertThat(frame.type)
+                .as(() -> frame.type == FrameType.FATAL ? reason(frame.body) : "the frame's type")
+                .isEqualTo(expected);
         return frame.body;
     }
 
     /** Reads why the broker ends the connection. */
     String fatal() {
-        ByteReader body = read(FrameType.FATAL);
+        return reason(read(FrameType.FATAL));
+    }
+
+    private static String reason(ByteReader body) {
         body.getUnsignedShort();
         return body.getString();
     }
