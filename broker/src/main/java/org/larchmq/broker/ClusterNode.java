@@ -98,7 +98,7 @@ final class ClusterNode {
      */
     private void upgradeFormatWithCluster(DataDirectory directory) {
         if (isLeaving) return;
-        if (member.committedFeatureLevel() >= FeatureLevel.V2) directory.upgradeFormat();
+        if (member.committedFeatureLevel() >= FeatureLevel.LATEST) directory.upgradeFormat();
         else loop.executeLater(() -> upgradeFormatWithCluster(directory), 1000);
     }
 

@@ -3,6 +3,7 @@ package org.larchmq.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
@@ -28,7 +29,7 @@ import org.larchmq.protocol.rocketmq.grpc.RawGrpcClient;
 import org.larchmq.protocol.rocketmq.remoting.RawRemotingClient;
 import org.larchmq.server.json.Json;
 
-/** Sends a persistent message to a queue in each of the ways that a broker offers. A refusal is thrown with its reason. */
+/** Sends a message to a queue in each of the ways that a broker offers. A refusal is thrown with its reason. */
 final class Entrances implements AutoCloseable {
     enum Entrance {
         PLAIN,
@@ -63,6 +64,7 @@ final class Entrances implements AutoCloseable {
     private final XAConnection xa;
     private final Connection amqp;
     private int sends;
+    private int deliveryMode = DeliveryMode.PERSISTENT;
 
     Entrances(AdministeredBroker broker) throws JMSException {
         this.broker = broker;
@@ -75,8 +77,19 @@ final class Entrances implements AutoCloseable {
         return new LarchConnectionFactory("tcp://127.0.0.1:" + broker.port());
     }
 
+    /** The RocketMQ protocols have only persistent messages. */
+    void sendNonPersistent(Entrance entrance, String queue, Map<String, String> properties) throws Exception {
+        deliveryMode = DeliveryMode.NON_PERSISTENT;
+        try {
+            send(entrance, queue, "body", properties);
+        } finally {
+            deliveryMode = DeliveryMode.PERSISTENT;
+        }
+    }
+
     void send(Entrance entrance, String queue, String body, Map<String, String> properties) throws Exception {
         sends++;
+        boolean persistent = deliveryMode == DeliveryMode.PERSISTENT;
         switch (entrance) {
             case PLAIN -> send(jms, false, queue, body, properties);
             case TRANSACTION -> send(jms, true, queue, body, properties);
@@ -94,18 +107,20 @@ final class Entrances implements AutoCloseable {
                     new RawGrpcClient(socket, "%QUEUE%" + queue).send(body, properties);
                 }
             }
-            case IMPORT -> importLine(Map.of("destination", queue, "body", body, "properties", properties));
+            case IMPORT ->
+                importLine(Map.of("destination", queue, "body", body, "properties", properties, "persistent", persistent));
             case MESSAGE_SEND ->
                 broker.call("message send", "destination", queue, "text", body, "properties", properties);
         }
     }
 
-    private static void send(
+    private void send(
             Connection connection, boolean isTransacted, String queue, String body, Map<String, String> properties)
             throws JMSException {
         try (Session session =
                 connection.createSession(isTransacted ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE)) {
-            session.createProducer(session.createQueue(queue)).send(message(session, body, properties));
+            session.createProducer(session.createQueue(queue))
+                    .send(message(session, body, properties), deliveryMode, Message.DEFAULT_PRIORITY, 0);
             if (isTransacted) session.commit();
         }
     }
@@ -116,7 +131,7 @@ final class Entrances implements AutoCloseable {
             Xid branch = new Branch(("send" + sends).getBytes(UTF_8), new byte[1], 1);
             XAResource resource = session.getXAResource();
             resource.start(branch, XAResource.TMNOFLAGS);
-            session.createProducer(session.createQueue(queue)).send(message);
+            session.createProducer(session.createQueue(queue)).send(message, deliveryMode, Message.DEFAULT_PRIORITY, 0);
             resource.end(branch, XAResource.TMSUCCESS);
             resource.prepare(branch);
             resource.commit(branch, false);
@@ -126,7 +141,12 @@ final class Entrances implements AutoCloseable {
     private void sendByExtension(Entrance entrance, String queue, String body, Map<String, String> properties)
             throws JMSException {
         try (Session session = jms.createSession()) {
-            var messages = List.of(new Outgoing(session.createQueue(queue), message(session, body, properties)));
+            var messages = List.of(new Outgoing(
+                    session.createQueue(queue),
+                    message(session, body, properties),
+                    deliveryMode,
+                    Message.DEFAULT_PRIORITY,
+                    0));
             if (entrance == Entrance.BATCH) LarchExtensions.of(session).send(messages);
             else
                 LarchExtensions.of(session)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
@@ -105,6 +106,21 @@ class MessageRulesTest {
             for (int i = 0; i < 2; i++)
                 assertThat(receive(consumer).getJMSExpiration() - 10 * MINUTE).isBetween(before, after);
         }
+    }
+
+    @ForEveryEntrance
+    void persistenceAlwaysOverridesTheSender(Entrance entrance) throws Exception {
+        set("persistence", "always");
+        set("retention.time", "1h");
+        entrances.sendNonPersistent(entrance, name, Map.of());
+        entrances.sendNonPersistent(entrance, name, Map.of("JMS_LARCH_DELIVER_AT", "1000"));
+
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            for (int i = 0; i < 2; i++)
+                assertThat(receive(consumer).getJMSDeliveryMode()).isEqualTo(DeliveryMode.PERSISTENT);
+        }
+        assertThat(broker.items("message browse", "queue", name, "retained", true))
+                .hasSize(2);
     }
 
     @ForEveryEntrance

@@ -15,7 +15,10 @@ public final class FeatureLevel {
     /** Data format 7. */
     public static final int V2 = 2;
 
-    public static final int LATEST = V2;
+    /** Data format 8. */
+    public static final int V3 = 3;
+
+    public static final int LATEST = V3;
 
     private FeatureLevel() {}
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.larchmq.broker.journal.Journal;
 import org.larchmq.broker.journal.SettingEntry.SettingChanged;
 import org.larchmq.broker.session.Views;
@@ -30,6 +31,7 @@ public final class SettingChanges {
     private final Journal journal;
     private final DestinationPolicy policy;
     private Runnable precondition = () -> {};
+    private ObjIntConsumer<String> levelCheck = (feature, level) -> {};
     private Runnable listener;
     private Consumer<String> nameListener = name -> {};
 
@@ -86,7 +88,9 @@ public final class SettingChanges {
                             + " configuration file");
         }
         int level = SettingCompatibility.requiredLevel(pattern, name, canonical);
-        journal.require(level, "setting " + name + "=" + value + " for " + pattern);
+        String feature = "setting " + name + "=" + value + " for " + pattern;
+        journal.require(level, feature);
+        levelCheck.accept(feature, level);
         return canonical;
     }
 
@@ -161,6 +165,11 @@ public final class SettingChanges {
     /** Sets a check that may reject each change by throwing. */
     public void beforeChange(Runnable check) {
         precondition = check;
+    }
+
+    /** Sets a check that throws unless the other shards, which copy every setting, have a feature level. */
+    public void requireLevelOfShards(ObjIntConsumer<String> check) {
+        levelCheck = check;
     }
 
     /** Puts the named settings into effect after log entries have changed them. */

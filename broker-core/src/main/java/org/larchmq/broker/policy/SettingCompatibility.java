@@ -1,12 +1,14 @@
 package org.larchmq.broker.policy;
 
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.journal.FeatureLevel;
 
 /**
  * Finds the feature level that a run-time setting needs. The log stores settings as text, and a broker that cannot parse one
- * cannot lead. The grammar of level 1 is frozen here, so later names, values and notations are guarded without being listed.
+ * cannot lead. The grammar of level 1 and the names of level 2 are frozen here, so later settings are guarded without being listed.
+ * A new value or notation for an existing name must be added here.
  */
 @NullMarked
 final class SettingCompatibility {
@@ -27,11 +29,15 @@ final class SettingCompatibility {
             Map.entry("limit.age", "none|" + DURATION),
             Map.entry("limit.whenFull", "refuse|drop-oldest"));
 
+    private static final Set<String> NAMES_ADDED_IN_LEVEL_2 =
+            Set.of("expiry.timeToLive", "retention.time", "retention.size", "deduplication.window", "trace");
+
     private SettingCompatibility() {}
 
     /** Returns the lowest level whose brokers all read this valid setting as this release does. */
     static int requiredLevel(String pattern, String name, String value) {
         String grammar = LEVEL_1_VALUES.get(name);
+        if (grammar == null && !NAMES_ADDED_IN_LEVEL_2.contains(name)) return FeatureLevel.V3;
         boolean isLevel1 = grammar != null && value.matches(grammar) && isLevel1Pattern(pattern);
         return isLevel1 ? FeatureLevel.V1 : FeatureLevel.V2;
     }

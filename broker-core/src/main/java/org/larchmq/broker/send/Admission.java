@@ -1,5 +1,6 @@
 package org.larchmq.broker.send;
 
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.larchmq.broker.commit.Foundation;
@@ -24,8 +25,8 @@ import org.larchmq.store.log.CommitLog;
 
 /**
  * The one step that admits a message, whether it is sent alone, in a transaction or as a half message, or is imported. It applies
- * the size and schedule limits and the default time to live; a session's messages also pass its permissions, quotas and the
- * destination's limits. {@link #hasRoom} tells whether the disk takes more. Shard thread only.
+ * the size and schedule limits, the default time to live and the setting {@code persistence}; a session's messages also pass its
+ * permissions, quotas and the destination's limits. {@link #hasRoom} tells whether the disk takes more. Shard thread only.
  */
 public final class Admission {
     public static final String DISK_FULL =
@@ -47,6 +48,7 @@ public final class Admission {
     private final Schedule schedule;
     private final HalfMessages halves;
     private final LimitWithReserve delayed;
+    private final PersistenceRule persistence;
     private final int maxMessageBytes;
     private final int maxWholeMessageBytes;
     private long settingsSeen = -1;
@@ -66,6 +68,7 @@ public final class Admission {
         this.schedule = shard.state().schedule();
         this.halves = shard.state().halves();
         this.delayed = new LimitWithReserve(maxDelayed);
+        this.persistence = new PersistenceRule(policy, settings);
         this.maxMessageBytes = maxMessageBytes;
         int storableBytes = Math.min(maxMessageBytes, maxEntryBytes - ENTRY_OVERHEAD_BYTES);
         this.maxWholeMessageBytes = Math.min(storableBytes, BrokerSession.LARGEST_WHOLE_MESSAGE_BYTES);
@@ -129,6 +132,7 @@ public final class Admission {
         if (refused != null) return refused;
         if (!shard.journal().supports(FeatureLevel.V2) && new DeduplicationId().usesOwnProperty(message))
             return NO_DEDUPLICATION;
+        if (!message.isPersistent()) countNonPersistent(destination);
         if (hasDefaultTimeToLive() && message.expirationMillis() == 0) {
             long timeToLive = policy.timeToLiveMillis(destination);
             if (timeToLive != DestinationSettings.NO_LIMIT)
@@ -141,13 +145,25 @@ public final class Admission {
         return null;
     }
 
-    /** Like {@link #admitNew}, for a message that a broker has admitted before: it stays unchanged. */
+    /** Like {@link #admitNew}, for a message that a broker has admitted before: it keeps its expiration. */
     Answer.Refused admitCopy(Destination destination, MessageRef message, boolean isScheduled) {
         if (message.size() > maxWholeMessageBytes)
             return new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(message.size()));
         if (isScheduled && isScheduleFull(destination))
             return new Answer.Refused(ErrorCode.LIMIT_REACHED, scheduleFull());
+        applyPersistence(destination, message);
         return null;
+    }
+
+    /** The part of admission that decides whether a message is persistent, for callers that depend on it earlier. */
+    void applyPersistence(Destination destination, MessageRef message) {
+        persistence.apply(destination, message);
+    }
+
+    private void countNonPersistent(Destination destination) {
+        persistence.countNonPersistent(destination, destination);
+        List<Destination> patterns = shard.state().patterns().matching(destination);
+        for (int i = 0; i < patterns.size(); i++) persistence.countNonPersistent(patterns.get(i), destination);
     }
 
     /** Whether any destination has one. Cached, because every message asks. */

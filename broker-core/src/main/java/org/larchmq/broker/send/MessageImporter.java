@@ -143,6 +143,7 @@ public final class MessageImporter {
                 holders.releaseUnlessRetained(target, message, queueOffset);
         } else {
             recipients.forEach((topic, pending) -> {
+                sends.admission.applyPersistence(topic, content);
                 pending.forEach(subscription -> backlogs.requireCapacity(subscription, content));
                 admit(backlogs.of(topic), client, content);
             });

@@ -101,6 +101,8 @@ public final class SessionSends {
     /** Answers for a message that may have been sent before, unless it surely was not stored. */
     private boolean isAnsweredFromMemory(long sendSequence, long sentSince, int handle, MessageRef message) {
         int number = destinations.routes().destinationId(handle);
+        Destination destination = state.destination(number);
+        if (destination != null) admission.applyPersistence(destination, message); // as it was the first time
         switch (memoryOf(sentSince, number, message)) {
             case STORED -> {
                 cycle.confirmWhenCommitted(output, sendSequence);

@@ -41,11 +41,26 @@ public final class DestinationSettings {
         DROP_OLDEST
     }
 
+    /** Which messages are stored as persistent. */
+    public enum Persistence {
+        /** Those that their sender has marked. */
+        AS_SENT,
+        /** All of them. */
+        ALWAYS
+    }
+
     /** The value of a limit that is not set. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     public static final DestinationSetting<Boolean> PAUSED = add(new DestinationSetting<>(
             "paused", "false", "true: delivery to consumers is paused; producers can still send.", TextValues::bool));
+    public static final DestinationSetting<Persistence> PERSISTENCE = add(new DestinationSetting<>(
+            "persistence",
+            "as-sent",
+            "always: every new message is stored and delivered as persistent, whatever its sender has asked for;"
+                    + " as-sent: the sender decides.",
+            text -> choice(text, "as-sent", Persistence.AS_SENT, "always", Persistence.ALWAYS),
+            value -> value == Persistence.ALWAYS ? "always" : "as-sent"));
     public static final DestinationSetting<Ordering> ORDERING = add(new DestinationSetting<>(
             "ordering",
             "key",

@@ -214,6 +214,7 @@ public final class Shard {
             configureTracing();
         });
         rooms.settings().beforeChange(sharding.metadata()::checkChangeable);
+        rooms.settings().requireLevelOfShards(sharding.registry()::requireFeatureLevel);
         sharding.metadata().onSettingsCopied(names -> {
             dispatcher.pauses().settingsChanged();
             rooms.settings().applied(names);

@@ -52,7 +52,12 @@ final class MetadataPoller {
         // another store of main answers only if it has replaced the recorded one
         long target = directory.leader(ShardInfo.MAIN).isPresent() ? main : ShardNetwork.ANY_STORE;
         var poll = new MetadataRequest.Poll(
-                directory.current(), main, records.version(), records.checksum(), network.sharedSettings());
+                directory.current(),
+                main,
+                records.version(),
+                records.checksum(),
+                network.sharedSettings(),
+                core.journal().featureLevel());
         calls.call(ShardInfo.MAIN, target, ShardService.METADATA, poll.encode(), result -> replied(poll, result));
     }
 

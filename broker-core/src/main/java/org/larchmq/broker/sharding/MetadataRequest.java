@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.journal.FeatureLevel;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.ProtocolException;
@@ -18,7 +19,7 @@ public sealed interface MetadataRequest {
     record Check(Map<String, String> settings) implements MetadataRequest {
         @Override
         public byte[] encode() {
-            return withSettings(new ByteWriter(256).putByte(1), settings);
+            return withSettings(new ByteWriter(256).putByte(1), settings).toByteArray();
         }
     }
 
@@ -26,17 +27,21 @@ public sealed interface MetadataRequest {
      * Type 2: registers a shard, reports the version it has committed, and waits for the next. The reply is a copy, or empty.
      *
      * @param mainStoreId the store of main in that version; 0 before the first
+     * @param featureLevel the shard's level; release 0.3 omits it, and has level 2
      */
-    record Poll(ShardInfo shard, long mainStoreId, long version, long checksum, Map<String, String> settings)
+    record Poll(
+            ShardInfo shard,
+            long mainStoreId,
+            long version,
+            long checksum,
+            Map<String, String> settings,
+            int featureLevel)
             implements MetadataRequest {
         @Override
         public byte[] encode() {
-            return withSettings(
-                    shard.encode(new ByteWriter(256).putByte(2))
-                            .putLong(mainStoreId)
-                            .putLong(version)
-                            .putLong(checksum),
-                    settings);
+            ByteWriter out = shard.encode(new ByteWriter(256).putByte(2));
+            out.putLong(mainStoreId).putLong(version).putLong(checksum);
+            return withSettings(out, settings).putInt(featureLevel).toByteArray();
         }
     }
 
@@ -82,7 +87,14 @@ public sealed interface MetadataRequest {
         ByteReader in = new ByteReader(ByteBuffer.wrap(request));
         return switch (in.getByte()) {
             case 1 -> new Check(readSettings(in));
-            case 2 -> new Poll(ShardInfo.decode(in), in.getLong(), in.getLong(), in.getLong(), readSettings(in));
+            case 2 ->
+                new Poll(
+                        ShardInfo.decode(in),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        readSettings(in),
+                        in.remaining() > 0 ? in.getInt() : FeatureLevel.V2);
             case 3 -> new Fetch();
             case 4 -> new IsRetired(in.getLong());
             case 5 -> new CatchUp(in.getLong(), in.getLong(), in.getLong());
@@ -90,10 +102,10 @@ public sealed interface MetadataRequest {
         };
     }
 
-    private static byte[] withSettings(ByteWriter out, Map<String, String> settings) {
+    private static ByteWriter withSettings(ByteWriter out, Map<String, String> settings) {
         out.putInt(settings.size());
         settings.forEach((name, value) -> out.putShortString(name).putShortString(value));
-        return out.toByteArray();
+        return out;
     }
 
     private static Map<String, String> readSettings(ByteReader in) {

@@ -35,6 +35,7 @@ public final class ShardRegistry {
     private final Map<String, ShardInfo> applicants = new TreeMap<>();
 
     private final Map<String, List<String>> differingSettings = new HashMap<>();
+    private final Map<String, Integer> featureLevels = new HashMap<>();
     private boolean hasReportedOrphan;
 
     ShardRegistry(
@@ -87,6 +88,24 @@ public final class ShardRegistry {
         publisher.whenCopied(version, task);
     }
 
+    /**
+     * Rejects a change of the metadata that the replicas of another shard may not understand.
+     *
+     * @throws ProtocolException LIMIT_REACHED unless every shard has reported that level to this leader
+     */
+    public void requireFeatureLevel(String feature, int level) {
+        if (!directory.isMain()) return;
+        for (ShardInfo shard : directory.shards()) {
+            String name = shard.name();
+            if (name.equals(directory.self()) || featureLevels.getOrDefault(name, FeatureLevel.V2) >= level) continue;
+            throw new ProtocolException(
+                    ErrorCode.LIMIT_REACHED,
+                    feature + " needs feature level " + level + " on every shard, and shard '" + name
+                            + "' has not reported it; upgrade its brokers, run 'larchmq cluster upgrade' on one of"
+                            + " them, and try again a few seconds later");
+        }
+    }
+
     public List<ShardStatus> status() {
         List<ShardStatus> all = new ArrayList<>();
         for (ShardInfo shard : directory.isSharded() ? directory.shards() : List.of(directory.current())) {
@@ -117,6 +136,7 @@ public final class ShardRegistry {
         long version = metadata.write(ShardRecords.retire(shard));
         publisher.forget(name);
         differingSettings.remove(name);
+        featureLevels.remove(name);
         LOG.info("Shard '{}' is removed", name);
         return version;
     }
@@ -221,6 +241,11 @@ public final class ShardRegistry {
                             + name + "'");
         }
         if (isNew) checkAdmission(name, poll.settings());
+        if (isNew && core.journal().supports(FeatureLevel.V3) && poll.featureLevel() < FeatureLevel.V3) {
+            throw refusal("the cluster has feature level " + FeatureLevel.V3 + ", and shard '" + name + "' has "
+                    + poll.featureLevel() + ". Remedy: start it with the release of 'main' and an empty data directory");
+        }
+        featureLevels.put(name, poll.featureLevel());
         if (!directory.shards().containsAll(List.of(shard, directory.current())))
             metadata.write(ShardRecords.put(shard));
         if (isNew) LOG.info("Shard '{}' has joined the cluster", name);

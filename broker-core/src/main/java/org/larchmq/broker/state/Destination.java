@@ -44,6 +44,8 @@ public final class Destination {
     private Traffic traffic; // null while nothing has happened
     private boolean changedSinceCheckpoint = true;
     private boolean isGone;
+    private int nonPersistentMessages;
+    private boolean isReportedAsVolatile;
 
     Destination(int id, DestinationKind kind, String name) {
         this(id, kind, name, false);
@@ -54,6 +56,20 @@ public final class Destination {
         this.kind = kind;
         this.name = name;
         this.isPattern = isPattern;
+    }
+
+    /** Counts a non-persistent message, and returns the count since this broker became the leader. It may wrap. */
+    public int countNonPersistent() {
+        return ++nonPersistentMessages;
+    }
+
+    /** Whether this leader has already found a backlog of non-persistent messages here. */
+    public boolean isReportedAsVolatile() {
+        return isReportedAsVolatile;
+    }
+
+    public void reportedAsVolatile() {
+        isReportedAsVolatile = true;
     }
 
     /** Writes what is known of the destination itself: id 4, kind 1, name. Subscriptions and lanes have their own records. */

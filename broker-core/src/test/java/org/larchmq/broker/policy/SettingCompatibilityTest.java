@@ -16,9 +16,10 @@ class SettingCompatibilityTest {
         "queue://a, limit.age, PT1H, 2",
         "queue://a, limit.bytes, 1GB, 2",
         "queue://a, limit.whenFull, block, 2",
-        "queue://a.#, paused, true, 2"
+        "queue://a.#, paused, true, 2",
+        "queue://a, persistence, always, 3"
     })
-    void newNamesValuesAndNotationsNeedLevel2(String pattern, String name, String value, int level) {
+    void newNamesValuesAndNotationsNeedAHigherLevel(String pattern, String name, String value, int level) {
         assertThat(SettingCompatibility.requiredLevel(pattern, name, value)).isEqualTo(level);
     }
 }

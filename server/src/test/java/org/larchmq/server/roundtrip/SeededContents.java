@@ -93,6 +93,7 @@ final class SeededContents {
         set("topic://prices.>", "retention.time", "7d");
         set("paused", "paused", "true");
         set("not.yet.>", "redelivery.maxDeliveries", "3");
+        set("not.yet.>", "persistence", "always");
         for (String name : List.of("paused", "topic://unused", "archive", "DLQ"))
             broker.call("destination create", "destination", name);
         for (Subscription each : SUBSCRIPTIONS) create(each);

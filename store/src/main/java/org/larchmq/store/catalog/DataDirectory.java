@@ -32,7 +32,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final String LOCK = "lock", FORMAT = "format", STOPPED = "stopped";
     private static final int CRC = 0, MAGIC = 4, VERSION = 8, BYTES = 16;
-    private static final int MAGIC_VALUE = 0x4C4D5144, CURRENT_VERSION = 7;
+    private static final int MAGIC_VALUE = 0x4C4D5144, CURRENT_VERSION = 8;
 
     /** Later versions only add to this one, so it opens without conversion. */
     private static final int OLDEST_VERSION = 6;

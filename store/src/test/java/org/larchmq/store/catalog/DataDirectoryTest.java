@@ -198,14 +198,14 @@ class DataDirectoryTest {
             disk.capacity(0);
             directory.upgradeFormat();
         }
-        assertThat(ByteBuffer.wrap(bytesOf(disk.afterPowerLoss())).getInt(8)).isEqualTo(7);
+        assertThat(ByteBuffer.wrap(bytesOf(disk.afterPowerLoss())).getInt(8)).isEqualTo(8);
     }
 
     @Test
     void aNewerFormatIsRefusedUntouched() {
-        SimulatedDisk disk = stoppedWithFormat(8);
-        assertThatThrownBy(() -> new DataDirectory(disk)).hasMessageContaining("version 8, this release reads 6 to 7");
-        assertThat(ByteBuffer.wrap(bytesOf(disk)).getInt(8)).isEqualTo(8);
+        SimulatedDisk disk = stoppedWithFormat(9);
+        assertThatThrownBy(() -> new DataDirectory(disk)).hasMessageContaining("version 9, this release reads 6 to 8");
+        assertThat(ByteBuffer.wrap(bytesOf(disk)).getInt(8)).isEqualTo(9);
         assertThat(disk.exists("stopped")).isTrue();
     }
 
