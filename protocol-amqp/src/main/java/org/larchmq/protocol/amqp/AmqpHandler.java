@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.Map;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.Close;
+import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class AmqpHandler implements ProtocolHandler {
     private @Nullable SaslExchange sasl;
     private @Nullable Caller caller;
     private @Nullable AmqpConnection amqp;
+    private @Nullable Symbol violated;
 
     AmqpHandler(EdgeConnection connection) {
         this.connection = connection;
@@ -54,7 +56,9 @@ final class AmqpHandler implements ProtocolHandler {
         long size = in.getUnsignedInt(in.readerIndex());
         int limit = stage == Stage.SASL ? MAX_SASL_FRAME_BYTES : AmqpConnection.MAX_FRAME_BYTES;
         if (size < FrameOutput.FRAME_HEADER_BYTES || size > limit)
-            throw ProtocolException.malformed("an AMQP frame has " + size + " bytes; 8 to " + limit + " are allowed");
+            throw fatal(Violation.ofConnection(
+                    ConnectionError.FRAMING_ERROR,
+                    "an AMQP frame has " + size + " bytes; 8 to " + limit + " are allowed"));
         return (int) size;
     }
 
@@ -63,8 +67,22 @@ final class AmqpHandler implements ProtocolHandler {
         switch (stage) {
             case HEADER -> header(frame.readLong());
             case SASL -> requireNonNull(sasl).frame(ByteBufUtil.getBytes(frame));
-            case AMQP -> requireNonNull(amqp).ingest(ByteBufUtil.getBytes(frame));
+            case AMQP -> ingest(ByteBufUtil.getBytes(frame));
         }
+    }
+
+    private void ingest(byte[] frame) {
+        try {
+            requireNonNull(amqp).ingest(frame);
+        } catch (Violation e) {
+            throw fatal(e);
+        }
+    }
+
+    /** Remembers the condition for the close, because the edge passes on only a code and a text. */
+    private ProtocolException fatal(Violation violation) {
+        violated = violation.condition();
+        return ProtocolException.malformed(String.valueOf(violation.getMessage()));
     }
 
     private void header(long header) {
@@ -103,7 +121,6 @@ final class AmqpHandler implements ProtocolHandler {
         out.flush();
     }
 
-    /** Bypasses the engine, which may have failed. */
     @Override
     public void closing(ErrorCode code, String why) {
         if (sasl != null) {
@@ -113,12 +130,15 @@ final class AmqpHandler implements ProtocolHandler {
         if (amqp == null) out.protocolHeader(AmqpProtocol.AMQP_HEADER);
         if (amqp == null || !amqp.hasSentOpen()) {
             out.frame(
-                    FrameOutput.AMQP_FRAME,
+                    0,
                     new Open()
                             .setContainerId(connection.endpoint().about().brokerId())
                             .setProperties(Map.of(Symbol.valueOf("amqp:connection-establishment-failed"), true)));
         }
-        out.frame(FrameOutput.AMQP_FRAME, new Close().setError(Errors.condition(new Answer.Refused(code, why))));
+        var refusal = new Answer.Refused(code, why);
+        out.frame(
+                0,
+                new Close().setError(violated == null ? Errors.condition(refusal) : Errors.condition(violated, refusal)));
     }
 
     @Override

@@ -1,8 +1,13 @@
 package org.larchmq.protocol.amqp;
 
+import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.qpid.protonj2.engine.Link;
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Role;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
@@ -12,32 +17,52 @@ import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.session.EdgeSession;
 
 /**
- * The lifecycle of a link. The connection is not read while an attach or detach waits for the broker, so pipelined frames always
- * find the link either attached or ended.
+ * The lifecycle of a link (specification 2.6). The connection is not read while an attach or detach waits for the broker, so
+ * pipelined frames always find the link either attached or ended. No link state outlives a detach.
  */
 @NullMarked
 abstract class AmqpLink {
+    /** A session's links of one direction have distinct names. */
+    record Name(Role role, String text) {}
+
+    final AmqpSession parent;
     final LinkContext context;
     final EdgeSession session;
+    /** The client's attach. */
+    final Attach remote;
+    /** The broker's attach, which a subclass completes before it calls {@link #attached}. */
+    final Attach local = new Attach();
 
-    private final Link<?> link;
     private @Nullable Address temporary;
+    private boolean isAttached;
     private boolean isEnded;
+    private boolean hasSentDetach;
 
-    AmqpLink(LinkContext context, Link<?> link) {
-        this.context = context;
+    AmqpLink(AmqpSession parent, Attach remote) {
+        this.parent = parent;
+        this.context = parent.context();
         this.session = context.session();
-        this.link = link;
+        this.remote = remote;
+        local.setName(remote.getName())
+                .setHandle(remote.getHandle())
+                .setSenderSettleMode(remote.getSenderSettleMode());
     }
 
-    /** Sets up the link and calls {@link #attached}, now or later. A {@link ProtocolException} refuses it. */
+    /** Sets up the link and calls {@link #attached}, now or later. A {@link ProtocolException} or {@link Violation} refuses it. */
     abstract void attach();
 
-    /** Releases what the link holds in the broker. @param isClosed whether the client closes it permanently */
-    abstract void detach(boolean isClosed, Consumer<Answer> done);
+    /** Takes the client's flow state. */
+    abstract void flow(Flow flow);
+
+    /** Releases what the link holds in the broker. */
+    abstract void detach(Ending how, Consumer<Answer> done);
 
     /** Drops a partly transferred message. */
     abstract void releaseBuffers();
+
+    final Name name() {
+        return new Name(remote.getRole(), remote.getName());
+    }
 
     final boolean isEnded() {
         return isEnded;
@@ -45,23 +70,32 @@ abstract class AmqpLink {
 
     final void start() {
         context.connection().pauseReads();
-        attachStep(answer -> attach()).accept(Answer.DONE);
+        attachStep(answer -> {
+                    if (remote.getIncompleteUnsettled()) throw Errors.unsupported("resuming a link");
+                    attach();
+                })
+                .accept(Answer.DONE);
     }
 
     /** Continues an attach, unless the broker or the step refuses. */
     final Consumer<Answer> attachStep(Consumer<Answer> step) {
         return answer -> {
             try {
-                if (answer instanceof Answer.Refused refused) refuse(refused);
+                if (answer instanceof Answer.Refused refused) refuse(Errors.condition(refused));
                 else step.accept(answer);
             } catch (ProtocolException e) {
-                refuse(Errors.refusal(e));
+                refuse(Errors.condition(Errors.refusal(e)));
+            } catch (Violation e) {
+                if (e.scope() != Violation.Scope.LINK) throw e;
+                refuse(e.error());
             }
         };
     }
 
     /** Creates the node of a dynamic terminus, which is deleted with this link. */
-    final void createTemporary(Symbol @Nullable [] capabilities, Consumer<Address> created) {
+    final void createTemporary(
+            Symbol @Nullable [] capabilities, @Nullable Map<Symbol, Object> properties, Consumer<Address> created) {
+        Termini.checkNodeProperties(properties);
         boolean isTopic = Capabilities.has(capabilities, Capabilities.TEMPORARY_TOPIC)
                 || Capabilities.has(capabilities, Capabilities.TOPIC);
         DestinationKind kind = isTopic ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
@@ -73,42 +107,60 @@ abstract class AmqpLink {
     }
 
     final void attached() {
-        link.open();
+        parent.send(local);
+        isAttached = true;
         context.connection().resumeReads();
     }
 
     /** An attach without the local terminus announces the detach (specification 2.6.3). */
-    private void refuse(Answer.Refused why) {
-        attached();
+    private void refuse(ErrorCondition why) {
+        if (!isAttached) attached();
         fail(why);
     }
 
-    /** Ends the link with an error. */
-    final void fail(Answer.Refused why) {
-        if (isEnded) return;
-        end(false, ignored -> {});
-        link.setCondition(Errors.condition(why)).close();
+    /** Adds the handle and the session's state. */
+    final void sendFlow(Flow flow) {
+        parent.sendFlow(flow.setHandle(remote.getHandle()));
     }
 
-    final void remotelyDetached() {
+    final void fail(Answer.Refused why) {
+        fail(Errors.condition(why));
+    }
+
+    /** Ends the link with an error. The client also learns of one that occurs while it is leaving. */
+    final void fail(ErrorCondition why) {
+        if (!isEnded) end(Ending.FAILED, ignored -> {});
+        sendDetach(new Detach().setClosed(true).setError(why));
+    }
+
+    final void remotelyDetached(boolean isClosed) {
         if (isEnded) return;
         context.connection().pauseReads();
-        end(link.isRemotelyClosed(), answer -> {
-            if (answer instanceof Answer.Refused refused) link.setCondition(Errors.condition(refused));
-            if (link.isRemotelyClosed()) link.close();
-            else link.detach();
+        end(isClosed ? Ending.CLOSED : Ending.DETACHED, answer -> {
+            Detach reply = new Detach().setClosed(isClosed);
+            if (answer instanceof Answer.Refused refused) reply.setError(Errors.condition(refused));
+            sendDetach(reply);
             context.connection().resumeReads();
         });
     }
 
-    final void sessionEnded() {
-        if (!isEnded) end(false, ignored -> {});
+    private void sendDetach(Detach detach) {
+        if (!hasSentDetach) parent.send(detach.setHandle(remote.getHandle()));
+        hasSentDetach = true;
     }
 
-    private void end(boolean isClosed, Consumer<Answer> done) {
+    final boolean hasSentDetach() {
+        return hasSentDetach;
+    }
+
+    final void sessionEnded(Ending how) {
+        if (!isEnded) end(how, ignored -> {});
+    }
+
+    private void end(Ending how, Consumer<Answer> done) {
         isEnded = true;
         releaseBuffers();
         Address created = temporary;
-        detach(isClosed, created == null ? done : answer -> session.delete(created, done));
+        detach(how, created == null ? done : answer -> session.delete(created, done));
     }
 }

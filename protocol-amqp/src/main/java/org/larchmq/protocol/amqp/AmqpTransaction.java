@@ -1,8 +1,10 @@
 package org.larchmq.protocol.amqp;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.qpid.protonj2.types.Binary;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ErrorCode;
@@ -14,11 +16,26 @@ final class AmqpTransaction {
     private final EdgeTransaction work;
     private final Object coordinator;
     private final List<Consumer<Boolean>> completions = new ArrayList<>();
+    private final List<Runnable> rollbacks = new ArrayList<>(0);
     private int partialTransfers;
+    private boolean isOpen = true;
 
     AmqpTransaction(EdgeTransaction work, Object coordinator) {
         this.work = work;
         this.coordinator = coordinator;
+    }
+
+    Binary id() {
+        return new Binary(ByteBuffer.allocate(Long.BYTES).putLong(work.id()).array());
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Makes the commit fail. */
+    void fail(String why) {
+        work.setRollbackOnly(new Answer.Refused(ErrorCode.ILLEGAL_STATE, why));
     }
 
     EdgeTransaction work() {
@@ -42,13 +59,18 @@ final class AmqpTransaction {
         completions.add(completion);
     }
 
+    /** @param task runs after the completions */
+    void onRollback(Runnable task) {
+        rollbacks.add(task);
+    }
+
     void discharge(boolean commit, Consumer<Answer> done) {
-        if (partialTransfers > 0)
-            work.setRollbackOnly(
-                    new Answer.Refused(ErrorCode.ILLEGAL_STATE, "one of its messages was still being transferred"));
+        isOpen = false;
+        if (partialTransfers > 0) fail("one of its messages was still being transferred");
         Consumer<Answer> completed = answer -> {
             boolean isCommitted = commit && !(answer instanceof Answer.Refused);
             completions.forEach(completion -> completion.accept(isCommitted));
+            if (!isCommitted) rollbacks.forEach(Runnable::run);
             done.accept(answer);
         };
         if (commit) work.commit(completed);

@@ -1,9 +1,11 @@
 package org.larchmq.protocol.amqp;
 
 import java.util.Arrays;
+import java.util.List;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.message.DestinationKind;
 
 /** The capabilities that JMS clients negotiate. */
 @NullMarked
@@ -12,12 +14,20 @@ final class Capabilities {
     static final Symbol DELAYED_DELIVERY = Symbol.valueOf("DELAYED_DELIVERY");
     static final Symbol SHARED_SUBSCRIPTIONS = Symbol.valueOf("SHARED-SUBS");
     static final Symbol SOLE_CONNECTION = Symbol.valueOf("sole-connection-for-container");
+    static final Symbol QUEUE = Symbol.valueOf("queue");
+    static final Symbol TEMPORARY_QUEUE = Symbol.valueOf("temporary-queue");
     static final Symbol TOPIC = Symbol.valueOf("topic");
     static final Symbol TEMPORARY_TOPIC = Symbol.valueOf("temporary-topic");
     static final Symbol SHARED = Symbol.valueOf("shared");
     static final Symbol GLOBAL = Symbol.valueOf("global");
 
     private Capabilities() {}
+
+    /** Those that describe a kind of destination. */
+    static List<Symbol> of(DestinationKind kind) {
+        if (kind.isTopic()) return kind.isTemporary() ? List.of(TOPIC, TEMPORARY_TOPIC) : List.of(TOPIC);
+        return kind.isTemporary() ? List.of(QUEUE, TEMPORARY_QUEUE) : List.of(QUEUE);
+    }
 
     static boolean has(Symbol @Nullable [] capabilities, Symbol wanted) {
         return capabilities != null && Arrays.asList(capabilities).contains(wanted);

@@ -3,24 +3,32 @@ package org.larchmq.protocol.amqp;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.qpid.protonj2.buffer.ProtonBuffer;
-import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
-import org.apache.qpid.protonj2.engine.Connection;
-import org.apache.qpid.protonj2.engine.OutgoingDelivery;
-import org.apache.qpid.protonj2.engine.Sender;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
 import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
+import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession.GivenBack;
 import org.larchmq.broker.session.ConsumerRequest;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
+import org.larchmq.broker.session.OnReturn;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
@@ -30,69 +38,65 @@ import org.larchmq.protocol.session.DeliveryBody;
 import org.larchmq.protocol.session.EdgeConsumer;
 import org.larchmq.protocol.session.EdgeDelivery;
 
-/** Delivers the messages of a consumer or browser, one transfer at a time. */
+/** Delivers the messages of a consumer or browser, one at a time. */
 @NullMarked
 final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
-    private final Sender sender;
+    private static final Symbol TRANSACTION_ID = Symbol.valueOf("txn-id");
+    /** The consumer gets more credit than this in steps. */
+    private static final int CREDIT_STEP = 1 << 30;
+
+    private static final int MAX_UNDELIVERABLE = 10_000;
+
+    private final SenderCredit credit = new SenderCredit();
+    private final Set<Settlement> unsettled = new LinkedHashSet<>();
+    /** The latest messages that the client has called undeliverable here. */
+    private final Set<MessageId> undeliverable = new LinkedHashSet<>();
+
     private final Runnable resume = this::resume;
     private @Nullable SourceRequest request;
     private @Nullable EdgeConsumer consumer;
-    private @Nullable OutgoingTransfer current;
+    private @Nullable Delivery current;
+    /** The transaction that acquires the deliveries (specification 4.4.3). */
+    private @Nullable AmqpTransaction acquirer;
 
-    private record OutgoingTransfer(
-            OutgoingDelivery delivery, OutboundMessage message, DeliveryBody body, EdgeDelivery held) {}
+    private boolean owesEcho;
 
-    /** What the session's window has left of the current transfer's last chunk. */
-    private @Nullable ProtonBuffer unsent;
+    /** @param settlement null if the delivery is sent settled */
+    private record Delivery(OutgoingTransfer transfer, EdgeDelivery held, @Nullable Settlement settlement) {}
 
-    /** Aborted deliveries use credit, which the engine overlooks. */
-    private int aborted;
-
-    private int unsettled;
-
-    ConsumerLink(LinkContext context, Sender sender) {
-        super(context, sender);
-        this.sender = sender;
+    ConsumerLink(AmqpSession parent, Attach remote) {
+        super(parent, remote);
+        local.setRole(Role.SENDER).setInitialDeliveryCount(0).setReceiverSettleMode(remote.getReceiverSettleMode());
+        if (remote.getTarget() instanceof Target target) local.setTarget(target);
     }
 
     @Override
     void attach() {
-        if (sender.getRemoteTarget() instanceof Target target) sender.setTarget(target);
-        sender.setSenderSettleMode(sender.getRemoteSenderSettleMode())
-                .setReceiverSettleMode(sender.getRemoteReceiverSettleMode());
-        Source source = sender.getRemoteSource();
+        Source source = remote.getSource();
         if (source == null) findSubscription();
         else if (source.isDynamic())
             createTemporary(
                     source.getCapabilities(),
-                    created -> open(SourceRequest.of(sender.getName(), source.setAddress(created.name()))));
-        else open(SourceRequest.of(sender.getName(), source));
+                    source.getDynamicNodeProperties(),
+                    created -> open(SourceRequest.of(remote.getName(), source.setAddress(created.name()))));
+        else open(SourceRequest.of(remote.getName(), source));
     }
 
     private void findSubscription() {
-        String name = SourceRequest.subscriptionName(sender.getName());
-        boolean isGlobal = sender.getName().startsWith("|global", name.length())
-                || Capabilities.has(sender.getRemoteDesiredCapabilities(), Capabilities.GLOBAL);
-        if (!isGlobal) claimClientId();
+        String name = SourceRequest.subscriptionName(remote.getName());
+        boolean isGlobal = remote.getName().startsWith("|global", name.length())
+                || Capabilities.has(remote.getDesiredCapabilities(), Capabilities.GLOBAL);
+        if (!isGlobal) session.claimClientId(context.containerId());
         session.request(
                 (broker, id) -> broker.findSubscription(id, name, isGlobal),
                 attachStep(found -> open(SourceRequest.of((Answer.SubscriptionFound) found))));
     }
 
-    private void claimClientId() {
-        session.claimClientId(sender.getConnection().getRemoteContainerId());
-    }
-
     private void open(SourceRequest wanted) {
-        if (wanted.needsClientId()) claimClientId();
+        if (wanted.needsClientId()) session.claimClientId(context.containerId());
         request = wanted;
         Consumer<Answer> opened = attachStep(answer -> {
-            sender.setSource(wanted.echo());
-            sender.creditStateUpdateHandler(link -> flow());
-            sender.deliveryStateUpdatedHandler(AmqpConnection.guarded(context.connection(), delivery -> {
-                if (!isEnded() && !isPresettled())
-                    delivery.getLinkedResource(Settlement.class).updated();
-            }));
+            local.setSource(wanted.echo());
             attached();
         });
         // a group's next message waits for its predecessor's outcome, which would stall a client that acknowledges in
@@ -104,30 +108,56 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     }
 
     private boolean isPresettled() {
-        SenderSettleMode mode = sender.getSenderSettleMode();
+        SenderSettleMode mode = local.getSenderSettleMode();
         return mode == SenderSettleMode.SETTLED
-                || (mode != SenderSettleMode.UNSETTLED
-                        && requireNonNull(request).isBrowser());
+                || (mode != SenderSettleMode.UNSETTLED && isBrowser());
+    }
+
+    boolean isBrowser() {
+        return requireNonNull(request).isBrowser();
     }
 
     /** The outcome of a delivery that the client settles without one. */
-    @Nullable
     Outcome defaultOutcome() {
         return requireNonNull(request).echo().getDefaultOutcome();
     }
 
     // ---- flow control
 
-    /** The engine counts a delivery against the credit when its last frame is sent. */
-    private void flow() {
-        if (isEnded() || consumer == null) return;
-        consumer.setCredit(sender.getCredit() - aborted - (current == null ? 0 : 1));
-        if (sender.isDraining() && current == null)
-            consumer.drain(() -> {
-                if (current != null) return;
-                sender.drained();
-                aborted = 0;
-            });
+    @Override
+    void flow(Flow flow) {
+        try {
+            Map<Symbol, Object> properties = flow.getProperties();
+            acquirer = properties != null && properties.get(TRANSACTION_ID) instanceof Binary id
+                    ? context.transactions().find(id)
+                    : null;
+        } catch (ProtocolException e) {
+            fail(Errors.refusal(e));
+            return;
+        }
+        credit.update(flow);
+        owesEcho |= flow.getEcho();
+        applyCredit();
+    }
+
+    /** A flow follows a message's last transfer, so that it tells the client that the link is quiet (specification 2.6.10). */
+    private void applyCredit() {
+        EdgeConsumer source = requireNonNull(consumer);
+        source.setCredit((int) Math.min(credit.remaining(), CREDIT_STEP));
+        if (current != null) return;
+        if (credit.isDraining()) source.drain(this::drained);
+        else if (owesEcho) sendCredit();
+    }
+
+    private void drained() {
+        if (current != null || isEnded() || (credit.remaining() == 0 && !owesEcho)) return;
+        credit.use(credit.remaining());
+        sendCredit();
+    }
+
+    private void sendCredit() {
+        owesEcho = false;
+        sendFlow(credit.toFlow());
     }
 
     @Override
@@ -139,19 +169,10 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     }
 
     private boolean canSend() {
-        return sender.isSendable() && (current != null || context.unsettled().permits(unsettled));
-    }
-
-    void countUnsettled(int deliveries) {
-        unsettled += deliveries;
-        context.unsettled().add(deliveries);
+        return parent.hasWindow() && (current != null || context.unsettled().permits(unsettled.size()));
     }
 
     boolean resumeIfUnblocked() {
-        if (!isEnded() && !sender.isSendable() && sender.getCredit() > 0) {
-            // closing and reopening the local window makes the engine re-evaluate the session's senders
-            sender.getSession().setOutgoingCapacity(0).setOutgoingCapacity(-1);
-        }
         if (!isEnded() && !canSend()) return false;
         context.connection().execute(resume);
         return true;
@@ -160,7 +181,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private void resume() {
         if (isEnded() || !context.connection().isOpen()) return;
         write();
-        if (current == null) flow();
+        if (current == null) applyCredit();
     }
 
     // ---- transfers
@@ -171,6 +192,22 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     }
 
     @Override
+    public boolean declines(MessageReader message) {
+        return !undeliverable.isEmpty() && undeliverable.contains(idOf(message));
+    }
+
+    private static MessageId idOf(MessageReader message) {
+        return new MessageId(message.stored().producerId(), message.stored().sequence());
+    }
+
+    /** Keeps a message away from this link (specification 3.4.5). */
+    void decline(MessageId message) {
+        undeliverable.add(message);
+        if (undeliverable.size() > MAX_UNDELIVERABLE)
+            undeliverable.remove(undeliverable.iterator().next());
+    }
+
+    @Override
     public void deliver(EdgeDelivery held, MessageReader stored, DeliveryBody body) {
         var message = new OutboundMessage(
                 stored,
@@ -178,59 +215,71 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                 requireNonNull(request).destinationOf(stored),
                 held.deliveryCount(),
                 session.timeMillis());
-        UnsignedLong limit = sender.getRemoteMaxMessageSize();
+        UnsignedLong limit = remote.getMaxMessageSize();
         if (limit != null && limit.longValue() > 0 && message.bytesLeft() > limit.longValue()) {
-            throw new ProtocolException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the message has " + message.bytesLeft() + " bytes, and the receiver's max-message-size is "
-                            + limit);
+            String why = "a message has " + message.bytesLeft() + " bytes, and the receiver's max-message-size is "
+                    + limit + "; raise that";
+            held.fail(OnReturn.causedBy(why));
+            fail(new Answer.Refused(ErrorCode.MESSAGE_TOO_LARGE, why));
+            return;
         }
-        unsent = nextChunk(message);
-        OutgoingDelivery delivery = sender.next()
-                .setTag(ByteBuffer.allocate(Long.BYTES).putLong(held.sequence()).array());
-        if (isPresettled()) {
-            delivery.settle();
-        } else {
-            delivery.setLinkedResource(new Settlement(this, delivery, held));
-            countUnsettled(1);
-        }
-        body.retain();
-        current = new OutgoingTransfer(delivery, message, body, held);
-        write();
-    }
-
-    private static ProtonBuffer nextChunk(OutboundMessage message) {
         ByteBuffer chunk = message.nextChunk();
-        return ProtonByteArrayBufferAllocator.wrapped(chunk.array(), 0, chunk.limit());
+        long id = parent.sent().nextId();
+        Transfer first = new Transfer()
+                .setHandle(remote.getHandle())
+                .setDeliveryId(SentDeliveries.onTheWire(id))
+                .setDeliveryTag(
+                        ByteBuffer.allocate(Long.BYTES).putLong(held.sequence()).array())
+                .setMessageFormat(0)
+                .setSettled(isPresettled());
+        Settlement settlement = isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored)), id);
+        if (acquirer != null && acquirer.isOpen() && !isBrowser()) {
+            first.setState(new TransactionalState().setTxnId(acquirer.id()));
+            if (settlement == null) acquirer.work().acknowledge(held);
+            else settlement.acquiredBy(acquirer);
+        }
+        current = new Delivery(new OutgoingTransfer(parent, first, message, chunk, body), held, settlement);
+        credit.use(1);
+        write(current);
+        if (credit.remaining() > 0 && credit.remaining() % CREDIT_STEP == 0) applyCredit();
     }
 
     private void write() {
-        OutgoingTransfer transfer = current;
-        if (transfer == null) return;
-        while (transfer.delivery.isPartial()) {
-            if (!sender.isSendable()) {
-                context.blocked().add(this);
-                return;
-            }
-            if (!context.connection().isWritable()) {
-                session.whenWritable(resume);
-                return;
-            }
-            if (!transfer.body.isReady(resume)) return;
-            try {
-                if (unsent == null || !unsent.isReadable()) unsent = nextChunk(transfer.message);
-            } catch (ProtocolException corrupt) { // logged; the message stays with this consumer
-                transfer.delivery.abort();
-                aborted++;
+        if (current != null && mayContinue(current.transfer)) write(current);
+    }
+
+    private boolean mayContinue(OutgoingTransfer transfer) {
+        if (!parent.hasWindow()) context.blocked().add(this);
+        else if (!context.connection().isWritable()) session.whenWritable(resume);
+        else return transfer.isReady(resume);
+        return false;
+    }
+
+    /** Sends at least one transfer. */
+    private void write(Delivery delivery) {
+        while (delivery.transfer.sendNext()) {
+            if (delivery.transfer.isComplete()) {
                 releaseBuffers();
+                if (delivery.settlement == null) delivery.held.acknowledge();
                 return;
             }
-            EngineWorkarounds.streamBytes(transfer.delivery, unsent, transfer.message.bytesLeft() == 0);
+            if (!mayContinue(delivery.transfer)) return;
         }
-        releaseBuffers();
-        if (isPresettled()) transfer.held.acknowledge();
-        else if (transfer.delivery.getRemoteState() != null || transfer.delivery.isRemotelySettled())
-            transfer.delivery.getLinkedResource(Settlement.class).updated();
+        releaseBuffers(); // the corruption is logged, and the message stays with this consumer
+        if (delivery.settlement != null) delivery.settlement.forget();
+    }
+
+    private Settlement track(Settlement settlement, long id) {
+        unsettled.add(settlement);
+        context.unsettled().add(1);
+        parent.sent().add(id, settlement);
+        return settlement;
+    }
+
+    void untrack(Settlement settlement, long id) {
+        unsettled.remove(settlement);
+        context.unsettled().add(-1);
+        parent.sent().remove(id);
     }
 
     // ---- the end
@@ -242,35 +291,25 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     @Override
     void releaseBuffers() {
-        if (current != null) current.body.close();
+        if (current != null) current.transfer.close();
         current = null;
-        unsent = null;
     }
 
     @Override
-    void detach(boolean isClosed, Consumer<Answer> done) {
-        countUnsettled(-unsettled);
+    void detach(Ending how, Consumer<Answer> done) {
+        List.copyOf(unsettled).forEach(Settlement::linkEnded);
         if (consumer == null || consumer.isClosed()) {
             done.accept(Answer.DONE);
             return;
         }
         // clients name "failed" as the default outcome, but most of what they leave unsettled was only prefetched
-        boolean isUnseen = defaultOutcome() instanceof Released || (context.isQpidJms() && !isFailing());
+        boolean isUnseen = defaultOutcome() instanceof Released || (context.isQpidJms() && how != Ending.FAILED);
         ConsumerRequest.Terms terms = requireNonNull(request).terms();
         consumer.close(
                 isUnseen ? GivenBack.UNSEEN : GivenBack.MAYBE_SEEN,
-                !isClosed || !terms.durable()
+                how != Ending.CLOSED || !terms.durable()
                         ? done
                         : closed -> session.request(
                                 (broker, id) -> broker.unsubscribe(id, terms.name(), terms.global()), done));
-    }
-
-    /** Whether the link ends without the client having wound it up. */
-    private boolean isFailing() {
-        Connection connection = sender.getConnection();
-        boolean isRequested = sender.isRemotelyClosedOrDetached()
-                || sender.getSession().isRemotelyClosed()
-                || connection.isRemotelyClosed();
-        return !isRequested || connection.getRemoteCondition() != null;
     }
 }

@@ -1,27 +1,28 @@
 package org.larchmq.protocol.amqp;
 
-import java.util.function.Consumer;
+import java.nio.ByteBuffer;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
 import org.apache.qpid.protonj2.codec.CodecFactory;
 import org.apache.qpid.protonj2.codec.Decoder;
-import org.apache.qpid.protonj2.engine.IncomingDelivery;
-import org.apache.qpid.protonj2.engine.Receiver;
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
 import org.apache.qpid.protonj2.types.transactions.Declared;
 import org.apache.qpid.protonj2.types.transactions.Discharge;
-import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transactions.TransactionErrors;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ByteWriter;
-import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 
-/** Declares and discharges transactions. Those still open at its end are rolled back. */
+/** Declares and discharges transactions (specification 4.2 and 4.3). Those still open at its end are rolled back. */
 @NullMarked
 final class CoordinatorLink extends InboundLink {
     private static final int CREDIT = 128;
@@ -29,31 +30,31 @@ final class CoordinatorLink extends InboundLink {
 
     private final ByteWriter request = new ByteWriter(64);
 
-    CoordinatorLink(LinkContext context, Receiver receiver) {
-        super(context, receiver, CREDIT);
+    CoordinatorLink(AmqpSession parent, Attach remote) {
+        super(parent, remote, CREDIT);
     }
 
     @Override
-    void attachTarget() {
-        receiver.setTarget(new Coordinator()
-                .setCapabilities(
-                        Symbol.valueOf("amqp:local-transactions"),
-                        Symbol.valueOf("amqp:multi-txns-per-ssn"),
-                        Symbol.valueOf("amqp:multi-ssns-per-txn")));
-        accept(MAX_REQUEST_BYTES);
+    void attach() {
+        accept(
+                new Coordinator()
+                        .setCapabilities(
+                                Symbol.valueOf("amqp:local-transactions"),
+                                Symbol.valueOf("amqp:multi-txns-per-ssn"),
+                                Symbol.valueOf("amqp:multi-ssns-per-txn")),
+                MAX_REQUEST_BYTES);
     }
 
     @Override
-    void transfer(IncomingDelivery delivery, byte[] payload) {
-        if (request.size() + payload.length > MAX_REQUEST_BYTES) {
-            fail(new Answer.Refused(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "a request to the coordinator exceeds " + MAX_REQUEST_BYTES + " bytes"));
-            return;
-        }
-        request.putBytes(payload);
+    void transfer(IncomingDelivery delivery, ByteBuffer payload) {
+        if (exceedsMaxMessageSize(delivery))
+            throw Violation.ofLink(
+                    LinkError.MESSAGE_SIZE_EXCEEDED,
+                    "a request to the coordinator exceeds " + MAX_REQUEST_BYTES + " bytes");
+        if (delivery.isSettled())
+            throw Violation.ofLink(AmqpError.ILLEGAL_STATE, "a request to the coordinator must be sent unsettled");
+        request.putBytes(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining());
         if (delivery.isPartial()) return;
-        Consumer<Answer> reply = answer -> settle(delivery, (DeliveryState) Errors.outcome(answer));
         Transactions transactions = context.transactions();
         try {
             Object body = takeBody();
@@ -61,13 +62,22 @@ final class CoordinatorLink extends InboundLink {
                 if (declare.getGlobalId() != null) throw Errors.unsupported("a distributed transaction");
                 settle(delivery, new Declared().setTxnId(transactions.declare(this)));
             } else if (body instanceof Discharge discharge) {
-                transactions.discharge(transactions.find(discharge.getTxnId()), !discharge.getFail(), reply);
+                transactions.discharge(
+                        transactions.find(discharge.getTxnId()),
+                        !discharge.getFail(),
+                        answer -> discharged(delivery, answer));
             } else {
                 throw ProtocolException.malformed("the coordinator accepts only declare and discharge");
             }
         } catch (ProtocolException e) {
-            reply.accept(Errors.refusal(e));
+            reject(delivery, Errors.condition(Errors.refusal(e)));
         }
+    }
+
+    private void discharged(IncomingDelivery delivery, Answer answer) {
+        if (answer instanceof Answer.Refused refused)
+            reject(delivery, Errors.condition(TransactionErrors.TRANSACTION_ROLLBACK, refused));
+        else settle(delivery, Accepted.getInstance());
     }
 
     private @Nullable Object takeBody() {
@@ -91,8 +101,7 @@ final class CoordinatorLink extends InboundLink {
     }
 
     @Override
-    void detach(boolean isClosed, Consumer<Answer> done) {
+    void release() {
         context.transactions().rollBackAll(this);
-        done.accept(Answer.DONE);
     }
 }

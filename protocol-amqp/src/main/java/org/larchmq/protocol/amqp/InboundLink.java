@@ -1,87 +1,155 @@
 package org.larchmq.protocol.amqp;
 
-import org.apache.qpid.protonj2.buffer.ProtonBuffer;
-import org.apache.qpid.protonj2.engine.EventHandler;
-import org.apache.qpid.protonj2.engine.IncomingDelivery;
-import org.apache.qpid.protonj2.engine.Receiver;
-import org.apache.qpid.protonj2.types.UnsignedLong;
-import org.apache.qpid.protonj2.types.messaging.Released;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Terminus;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.NullMarked;
-import org.larchmq.message.ErrorCode;
-import org.larchmq.message.ProtocolException;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.Answer;
 
-/** A link on which the client sends. Grants and enforces credit, which the engine does not check. */
+/** A link on which the client sends. Grants and enforces credit (specification 2.6.7), and answers deliveries. */
 @NullMarked
 abstract class InboundLink extends AmqpLink {
-    final Receiver receiver;
-
     private final int window;
+    private int deliveryCount;
     private int credit;
-    private int unsettled;
+    private int unanswered;
+    private @Nullable IncomingDelivery current;
 
-    InboundLink(LinkContext context, Receiver receiver, int window) {
-        super(context, receiver);
-        this.receiver = receiver;
+    InboundLink(AmqpSession parent, Attach remote, int window) {
+        super(parent, remote);
         this.window = window;
+        this.deliveryCount = (int) remote.getInitialDeliveryCount();
+        local.setRole(Role.RECEIVER)
+                .setReceiverSettleMode(ReceiverSettleMode.FIRST)
+                .setSource(remote.getSource());
     }
 
-    /** Like {@link #attach}; calls {@link #accept}. */
-    abstract void attachTarget();
+    /** Takes the payload of a transfer. After the last one the delivery must be answered, by {@link #settle} or {@link #reject}. */
+    abstract void transfer(IncomingDelivery delivery, ByteBuffer payload);
 
-    /** Takes the payload of a transfer. After the last one the delivery must be {@link #settle}d. */
-    abstract void transfer(IncomingDelivery delivery, byte[] payload);
+    /** Like {@link #detach}. */
+    abstract void release();
 
-    @Override
-    final void attach() {
-        EventHandler<IncomingDelivery> reader = AmqpConnection.guarded(context.connection(), this::read);
-        receiver.deliveryReadHandler(reader).deliveryAbortedHandler(reader);
-        receiver.setSource(receiver.getRemoteSource());
-        receiver.setSenderSettleMode(receiver.getRemoteSenderSettleMode())
-                .setReceiverSettleMode(ReceiverSettleMode.FIRST);
-        attachTarget();
-    }
-
-    final void accept(int maxMessageBytes) {
-        receiver.setMaxMessageSize(UnsignedLong.valueOf(maxMessageBytes));
+    /** Completes the attach. */
+    final void accept(Terminus target, int maxMessageBytes) {
+        local.setTarget(target).setMaxMessageSize(maxMessageBytes);
         attached();
         replenish();
     }
 
-    private void read(IncomingDelivery delivery) {
-
-        if (credit == 0)
-            throw new ProtocolException(
-                    ErrorCode.LIMIT_REACHED,
-                    "a message was sent on link '" + receiver.getName() + "' without link credit");
-        if (delivery.isAborted() || !delivery.isPartial()) {
-            credit--;
-            unsettled++;
+    final void receive(Transfer transfer, ByteBuffer payload) {
+        try {
+            if (isEnded()) context.transactions().discarded(transfer); // sent before the client saw the detach
+            else read(transfer, payload);
+        } catch (Violation e) {
+            if (e.scope() != Violation.Scope.LINK) throw e;
+            context.transactions().discarded(transfer);
+            fail(e.error());
         }
-        if (delivery.isAborted()) {
-            releaseBuffers();
-            settle(delivery, Released.getInstance());
-            return;
-        }
-        byte[] payload = new byte[delivery.available()];
-        try (ProtonBuffer bytes = delivery.readAll()) {
-            if (bytes != null) bytes.readBytes(payload, 0, payload.length);
-        }
-        if (!isEnded()) transfer(delivery, payload);
     }
 
-    final void settle(IncomingDelivery delivery, DeliveryState state) {
-        if (isEnded()) return;
-        delivery.disposition(state, true);
-        unsettled--;
+    private void read(Transfer transfer, ByteBuffer payload) {
+        IncomingDelivery delivery = current != null ? current : begin(transfer);
+        delivery.add(transfer, payload.remaining());
+        current = delivery.isPartial() && !transfer.getAborted() ? delivery : null;
+        if (transfer.getAborted()) {
+            releaseBuffers();
+            answered();
+        } else {
+            transfer(delivery, payload);
+        }
+    }
+
+    private IncomingDelivery begin(Transfer first) {
+        if (credit == 0)
+            throw Violation.ofLink(LinkError.TRANSFER_LIMIT_EXCEEDED, "a message was sent without link credit");
+        credit--;
+        deliveryCount++;
+        unanswered++;
+        return new IncomingDelivery(first);
+    }
+
+    final boolean exceedsMaxMessageSize(IncomingDelivery delivery) {
+        return delivery.sizeBytes() > local.getMaxMessageSize().longValue();
+    }
+
+    /** Tells the sender the outcome, if it awaits one. */
+    final void settle(IncomingDelivery delivery, Outcome outcome) {
+        Binary transactionId = delivery.transactionId();
+        if (!delivery.isSettled() && !hasSentDetach()) {
+            parent.settle(
+                    Role.RECEIVER,
+                    delivery.id(),
+                    transactionId == null
+                            ? (DeliveryState) outcome
+                            : new TransactionalState().setTxnId(transactionId).setOutcome(outcome));
+        }
+        answered();
+    }
+
+    /** A sender that would not notice a rejection gets the error with a detach, or at its commit. */
+    final void reject(IncomingDelivery delivery, ErrorCondition why) {
+        ErrorCondition error = Errors.withDeliveryTag(why, delivery.tag());
+        boolean isNoticed =
+                delivery.isSettled() ? delivery.transactionId() != null : Termini.allowsRejection(remote.getSource());
+        if (isNoticed) {
+            settle(delivery, new Rejected().setError(error));
+        } else {
+            fail(error);
+            answered();
+        }
+    }
+
+    private void answered() {
+        unanswered--;
         replenish();
     }
 
-    private void replenish() {
-        int more = window - credit - unsettled;
-        if (more < window / 4) return;
+    @Override
+    final void flow(Flow flow) {
+        int skipped = flow.hasDeliveryCount() ? (int) flow.getDeliveryCount() - deliveryCount : 0;
+        if (skipped > 0) { // the sender has used up credit without messages
+            deliveryCount += skipped;
+            credit = Math.max(0, credit - skipped);
+        }
+        if (!replenish() && flow.getEcho()) sendCredit();
+    }
+
+    /** Returns whether it has sent a flow. */
+    private boolean replenish() {
+        int more = window - credit - unanswered;
+        if (more < window / 4 || isEnded()) return false;
         credit += more;
-        receiver.addCredit(more);
+        sendCredit();
+        return true;
+    }
+
+    private void sendCredit() {
+        sendFlow(new Flow()
+                .setDeliveryCount(Integer.toUnsignedLong(deliveryCount))
+                .setLinkCredit(credit));
+    }
+
+    /** The reply to a detach follows the outcomes of the messages before it. */
+    @Override
+    final void detach(Ending how, Consumer<Answer> done) {
+        if (current != null)
+            context.transactions().fail(current.transactionId(), "one of its messages was only partly transferred");
+        release();
+        if (unanswered > 0) session.sync(done);
+        else done.accept(Answer.DONE);
     }
 }

@@ -2,8 +2,6 @@ package org.larchmq.protocol.amqp;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import org.apache.qpid.protonj2.engine.IncomingDelivery;
-import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
@@ -32,16 +30,15 @@ final class IncomingTransfer {
         this.message = new InboundMessage(context.session().timeMillis(), this::addToBody);
     }
 
-    void feed(IncomingDelivery delivery, byte[] payload) {
+    void feed(IncomingDelivery delivery, ByteBuffer payload) {
         try {
-            if (transaction == null && delivery.getRemoteState() instanceof TransactionalState state) {
-                transaction = context.transactions().find(state.getTxnId());
+            if (transaction == null && delivery.transactionId() != null) {
+                transaction = context.transactions().find(delivery.transactionId());
                 transaction.transferStarted();
             }
             InboundMessage parsing = message;
             if (parsing == null) return;
-            if (delivery.getMessageFormat() != 0)
-                throw Errors.unsupported("message-format " + Integer.toUnsignedString(delivery.getMessageFormat()));
+            if (delivery.messageFormat() != 0) throw Errors.unsupported("message-format " + delivery.messageFormat());
             if (delivery.isPartial() && upload == null)
                 upload = context.session().upload();
             parsing.feed(payload, !delivery.isPartial());

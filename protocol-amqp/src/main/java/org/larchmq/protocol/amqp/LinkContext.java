@@ -6,7 +6,7 @@ import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.session.EdgeSession;
 
 /**
- * What the links of a connection share.
+ * What the sessions and links of a connection share.
  *
  * @param isQpidJms that client acknowledges in batches, and settles every message that its application has seen before it detaches
  * @param blocked links that wait for their session's window, or for settlements
@@ -14,8 +14,11 @@ import org.larchmq.protocol.session.EdgeSession;
 @NullMarked
 record LinkContext(
         EdgeConnection connection,
+        FrameOutput out,
         EdgeSession session,
-        Transactions transactions,
+        String containerId,
         boolean isQpidJms,
+        Transactions transactions,
         Set<ConsumerLink> blocked,
-        UnsettledLimit unsettled) {}
+        UnsettledLimit unsettled,
+        EndpointBudget budget) {}

@@ -1,17 +1,13 @@
 package org.larchmq.protocol.amqp;
 
-import static java.util.Objects.requireNonNullElse;
-
-import java.util.function.Consumer;
-import org.apache.qpid.protonj2.engine.IncomingDelivery;
-import org.apache.qpid.protonj2.engine.Receiver;
-import org.apache.qpid.protonj2.types.messaging.Outcome;
+import java.nio.ByteBuffer;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Target;
-import org.apache.qpid.protonj2.types.transactions.TransactionalState;
-import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Attach;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.amqp.message.Addresses;
 import org.larchmq.protocol.message.Address;
 
@@ -23,15 +19,16 @@ final class ProducerLink extends InboundLink {
     private @Nullable Address address;
     private @Nullable IncomingTransfer current;
 
-    ProducerLink(LinkContext context, Receiver receiver) {
-        super(context, receiver, CREDIT);
+    ProducerLink(AmqpSession parent, Attach remote) {
+        super(parent, remote, CREDIT);
     }
 
     @Override
-    void attachTarget() {
-        Target target = requireNonNullElse(receiver.<Target>getRemoteTarget(), new Target());
+    void attach() {
+        Target target = remote.getTarget() instanceof Target given ? given : new Target();
         if (target.isDynamic()) {
-            createTemporary(target.getCapabilities(), created -> accept(target.setAddress(created.name()), created));
+            createTemporary(
+                    target.getCapabilities(), target.getDynamicNodeProperties(), created -> accept(target, created));
         } else if (target.getAddress() == null || target.getAddress().isEmpty()) {
             accept(target, null);
         } else if (target.getAddress().equals("$management")) {
@@ -43,29 +40,39 @@ final class ProducerLink extends InboundLink {
         }
     }
 
-    private void accept(Target target, @Nullable Address to) {
+    private void accept(Target asked, @Nullable Address to) {
         address = to;
-        receiver.setTarget(target);
-        accept(session.maxMessageBytes());
+        accept(Termini.target(asked, to), session.maxMessageBytes());
     }
 
     @Override
-    void transfer(IncomingDelivery delivery, byte[] payload) {
+    void transfer(IncomingDelivery delivery, ByteBuffer payload) {
+        // Qpid JMS reports a rejection, whereas a detach would close its producer for good
+        if (exceedsMaxMessageSize(delivery) && !context.isQpidJms()) {
+            refuseOversized(delivery);
+            return;
+        }
         IncomingTransfer transfer = current != null ? current : new IncomingTransfer(context);
         current = delivery.isPartial() ? transfer : null;
         transfer.feed(delivery, payload);
         if (!delivery.isPartial()) transfer.send(address, answer -> answered(delivery, answer));
     }
 
+    private void refuseOversized(IncomingDelivery delivery) {
+        var why = new Answer.Refused(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the message exceeds limits.maxMessage (" + session.maxMessageBytes()
+                        + " bytes); send a smaller one or raise the limit");
+        context.connection().endpoint().tallies().refused(why.code());
+        context.transactions().fail(delivery.transactionId(), why.why());
+        reject(delivery, Errors.condition(why));
+        fail(why);
+    }
+
     private void answered(IncomingDelivery delivery, Answer answer) {
-        Outcome outcome = Errors.outcome(answer);
-        if (answer instanceof Answer.Refused refused && delivery.isRemotelySettled()) {
-            fail(refused); // the only way to tell a sender that awaits no outcome
-        } else if (delivery.getRemoteState() instanceof TransactionalState state) {
-            settle(delivery, new TransactionalState().setTxnId(state.getTxnId()).setOutcome(outcome));
-        } else {
-            settle(delivery, (DeliveryState) outcome);
-        }
+        if (!(answer instanceof Answer.Refused refused)) settle(delivery, Accepted.getInstance());
+        else if (refused.code() == ErrorCode.TRANSACTION_UNKNOWN) fail(refused);
+        else reject(delivery, Errors.condition(refused));
     }
 
     @Override
@@ -75,8 +82,7 @@ final class ProducerLink extends InboundLink {
     }
 
     @Override
-    void detach(boolean isClosed, Consumer<Answer> done) {
+    void release() {
         if (address != null) session.release(address);
-        done.accept(Answer.DONE);
     }
 }

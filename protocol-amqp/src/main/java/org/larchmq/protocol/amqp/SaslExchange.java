@@ -27,7 +27,7 @@ import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.edge.Origin;
 
-/** The SASL layer (specification 5.3). It runs before an engine exists, so that unauthenticated clients cost little. */
+/** The SASL layer (specification 5.3). */
 @NullMarked
 final class SaslExchange {
     private static final String ANONYMOUS = "ANONYMOUS";
@@ -60,9 +60,7 @@ final class SaslExchange {
         // the list must not be empty; a refused anonymous login at least explains itself in the log
         if (authenticator.letsAnyoneIn() || offered.isEmpty()) offered.add(ANONYMOUS);
         out.protocolHeader(AmqpProtocol.SASL_HEADER);
-        out.frame(
-                FrameOutput.SASL_FRAME,
-                new SaslMechanisms()
+        out.sasl(new SaslMechanisms()
                         .setSaslServerMechanisms(
                                 offered.stream().map(Symbol::valueOf).toArray(Symbol[]::new)));
     }
@@ -132,7 +130,7 @@ final class SaslExchange {
             return;
         }
         expected = answered;
-        out.frame(FrameOutput.SASL_FRAME, new SaslChallenge().setChallenge(new Binary(text.getBytes(UTF_8))));
+        out.sasl(new SaslChallenge().setChallenge(new Binary(text.getBytes(UTF_8))));
         connection.resumeReads();
     }
 
@@ -143,15 +141,14 @@ final class SaslExchange {
             challenge(proof, empty -> succeeded(caller));
             return;
         }
-        out.frame(FrameOutput.SASL_FRAME, new SaslOutcome().setCode(SaslCode.OK));
+        out.sasl(new SaslOutcome().setCode(SaslCode.OK));
         connection.resumeReads();
         accepted.accept(caller);
     }
 
-    /** Clients retry only after a temporary failure. */
+    /** Clients retry only after a temporary failure. A malformed exchange has no outcome. */
     void fail(ErrorCode code) {
-        out.frame(
-                FrameOutput.SASL_FRAME,
-                new SaslOutcome().setCode(code == ErrorCode.AUTHENTICATION ? SaslCode.AUTH : SaslCode.SYS_TEMP));
+        if (code == ErrorCode.PROTOCOL) return;
+        out.sasl(new SaslOutcome().setCode(code == ErrorCode.AUTHENTICATION ? SaslCode.AUTH : SaslCode.SYS_TEMP));
     }
 }

@@ -1,7 +1,6 @@
 package org.larchmq.protocol.amqp;
 
 import java.util.Objects;
-import org.apache.qpid.protonj2.engine.OutgoingDelivery;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Modified;
@@ -11,11 +10,11 @@ import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Role;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.OnReturn;
-import org.larchmq.message.ErrorCode;
+import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.session.EdgeDelivery;
 
@@ -23,39 +22,50 @@ import org.larchmq.protocol.session.EdgeDelivery;
 @NullMarked
 final class Settlement {
     private final ConsumerLink link;
-    private final OutgoingDelivery delivery;
+    private final long id;
     private final EdgeDelivery held;
+    private final MessageId message;
+    /** The receiver's first outcome outside a transaction. */
+    private @Nullable Outcome outcome;
+
     private @Nullable Binary lastTransactionId;
     private boolean isInTransaction;
+    private boolean isRemotelySettled;
+    private boolean isForgotten;
 
-    Settlement(ConsumerLink link, OutgoingDelivery delivery, EdgeDelivery held) {
+    Settlement(ConsumerLink link, long id, EdgeDelivery held, MessageId message) {
         this.link = link;
-        this.delivery = delivery;
+        this.id = id;
         this.held = held;
+        this.message = message;
     }
 
     /** The receiver has changed the delivery's state, or settled it. */
-    void updated() {
-        if (delivery.isPartial() || delivery.isSettled()) return;
-        held.keepOnRollback(!delivery.isRemotelySettled());
-        if (delivery.isRemotelySettled()) settle(null);
-        DeliveryState state = delivery.getRemoteState();
+    void update(@Nullable DeliveryState state, boolean isSettled) {
+        if (isForgotten) return;
+        isRemotelySettled = isSettled;
+        held.keepOnRollback(!isSettled);
+        if (isSettled) forget();
+        if (outcome == null && state instanceof Outcome given) outcome = given;
         if (state instanceof TransactionalState transactional
                 && transactional.getOutcome() != null
                 && !Objects.equals(transactional.getTxnId(), lastTransactionId)) {
             enlist(transactional);
         } else if (!isInTransaction) {
-            applyRemoteState();
+            applyOutsideTransaction();
         }
     }
 
-    private void applyRemoteState() {
-        if (delivery.getRemoteState() instanceof Outcome outcome) {
+    private void applyOutsideTransaction() {
+        Outcome given = outcome;
+        if (given != null) {
             boolean isFirst = held.isHeld();
-            apply(outcome);
+            apply(given);
             // the receiver waits for the broker to settle first, which confirms that the outcome is durable
-            if (isFirst && !delivery.isSettled()) link.session.sync(done -> settle(outcome));
-        } else if (delivery.isRemotelySettled()) {
+            if (isForgotten) return;
+            if (isFirst) link.session.sync(done -> settle(given));
+            else if (link.isBrowser()) settle(given);
+        } else if (isRemotelySettled) {
             apply(link.defaultOutcome());
         }
     }
@@ -68,40 +78,53 @@ final class Settlement {
             link.fail(Errors.refusal(e));
             return;
         }
-        if (isInTransaction) {
-            transaction
-                    .work()
-                    .setRollbackOnly(new Answer.Refused(
-                            ErrorCode.ILLEGAL_STATE, "one of its deliveries is part of another transaction"));
+        if (link.isBrowser()) return;
+        if (isInTransaction || !held.isHeld()) {
+            transaction.fail("one of its deliveries already has an outcome, or is part of another transaction");
             return;
         }
         isInTransaction = true;
         lastTransactionId = state.getTxnId();
-        Outcome outcome = state.getOutcome();
-        if (outcome instanceof Accepted) transaction.work().acknowledge(held);
+        Outcome wanted = state.getOutcome();
+        held.keepOnClose(true);
+        if (wanted instanceof Accepted) transaction.work().acknowledge(held);
         transaction.onCompletion(isCommitted -> {
             isInTransaction = false;
+            held.keepOnClose(false);
             if (isCommitted) {
-                apply(outcome);
-                settle(outcome);
-            } else {
-                applyRemoteState();
+                apply(wanted);
+                settle(wanted);
+                return;
             }
+            applyOutsideTransaction();
+            if (!link.isEnded()) return;
+            held.fail(OnReturn.NOTHING_SAID);
+            revoke();
         });
     }
 
-    private void apply(@Nullable Outcome outcome) {
-        if (outcome instanceof Accepted) {
-            held.acknowledge();
-        } else if (outcome instanceof Rejected rejected) {
-            held.fail(new OnReturn(OnReturn.AS_SET, "rejected by the consumer", describe(rejected.getError())));
-        } else if (outcome instanceof Released
-                || (outcome instanceof Modified modified
-                        && !modified.isDeliveryFailed()
-                        && !modified.isUndeliverableHere())) {
+    /** A rollback of the transaction takes the message away from the receiver (specification 4.4.4.3). */
+    void acquiredBy(AmqpTransaction transaction) {
+        transaction.onRollback(() -> {
+            if (isForgotten || isInTransaction) return;
             held.release();
+            link.parent.sent().revoked(id);
+            settle(Released.getInstance());
+        });
+    }
+
+    private void apply(Outcome given) {
+        if (!held.isHeld()) return;
+        if (given instanceof Accepted) {
+            held.acknowledge();
+        } else if (given instanceof Rejected rejected) {
+            held.fail(new OnReturn(OnReturn.AS_SET, "rejected by the consumer", describe(rejected.getError())));
+        } else if (given instanceof Modified modified) {
+            if (modified.isUndeliverableHere()) link.decline(message);
+            if (modified.isDeliveryFailed()) held.fail(OnReturn.NOTHING_SAID);
+            else held.release();
         } else {
-            held.fail(OnReturn.NOTHING_SAID);
+            held.release();
         }
     }
 
@@ -110,9 +133,26 @@ final class Settlement {
         return error.getCondition() + (error.getDescription() == null ? "" : ": " + error.getDescription());
     }
 
-    private void settle(@Nullable Outcome outcome) {
-        if (link.isEnded() || delivery.isSettled()) return;
-        delivery.disposition((DeliveryState) outcome, true);
-        link.countUnsettled(-1);
+    private void settle(Outcome applied) {
+        if (isForgotten) return;
+        forget();
+        if (!link.hasSentDetach())
+            link.parent.settle(Role.SENDER, SentDeliveries.onTheWire(id), (DeliveryState) applied);
+    }
+
+    /** The message is requeued, unless a transaction has its outcome. */
+    void linkEnded() {
+        if (!isInTransaction && outcome == null) revoke();
+    }
+
+    private void revoke() {
+        if (isForgotten) return;
+        link.parent.sent().revoked(id);
+        forget();
+    }
+
+    void forget() {
+        if (!isForgotten) link.untrack(this, id);
+        isForgotten = true;
     }
 }

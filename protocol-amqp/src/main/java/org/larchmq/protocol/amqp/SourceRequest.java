@@ -2,7 +2,6 @@ package org.larchmq.protocol.amqp;
 
 import static java.util.Objects.requireNonNullElse;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +11,10 @@ import org.apache.qpid.protonj2.types.UnknownDescribedType;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
-import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
@@ -29,11 +28,10 @@ import org.larchmq.wire.Protocol;
 /**
  * What a receiver asks for with its source and link name.
  *
- * @param echo the source to answer with; it has only the filters that are applied
+ * @param echo the source to answer with
  */
 @NullMarked
 record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms, boolean isBrowser, Source echo) {
-    private static final Symbol COPY = Symbol.valueOf("copy");
     private static final Symbol SELECTOR = Symbol.valueOf("apache.org:selector-filter:string");
     private static final Symbol NO_LOCAL = Symbol.valueOf("apache.org:no-local-filter:list");
     private static final UnsignedLong SELECTOR_CODE = UnsignedLong.valueOf(0x468C_0000_0004L);
@@ -61,11 +59,12 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
         String name = durable || shared ? subscriptionName(linkName) : "";
         var terms = new ConsumerRequest.Terms(
                 name, durable, shared, noLocal, shared && Capabilities.has(capabilities, Capabilities.GLOBAL));
+        boolean isBrowser = !isTopic && Termini.COPY.equals(remote.getDistributionMode());
         return new SourceRequest(
                 new ConsumerRequest.Source(address.kind(), address.name(), selector, true),
                 terms,
-                !isTopic && COPY.equals(remote.getDistributionMode()),
-                remote.setFilter(applied.isEmpty() ? null : applied));
+                isBrowser,
+                Termini.source(remote, address.kind(), terms, isBrowser, applied));
     }
 
     private static String selectorOf(DescribedType filter, String earlier) {
@@ -86,16 +85,10 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
                     new UnknownDescribedType(SELECTOR_CODE, found.source().selector()));
         if (found.terms().noLocal())
             filters.put(Symbol.valueOf("no-local"), new UnknownDescribedType(NO_LOCAL_CODE, List.of()));
-        List<Symbol> capabilities = new ArrayList<>(List.of(Capabilities.TOPIC));
-        if (found.terms().shared()) capabilities.add(Capabilities.SHARED);
-        if (found.terms().global()) capabilities.add(Capabilities.GLOBAL);
-        Source echo = new Source()
+        Source whole = new Source()
                 .setAddress(Addresses.format(Address.topic(found.source().name())))
-                .setDurable(TerminusDurability.UNSETTLED_STATE)
-                .setExpiryPolicy(TerminusExpiryPolicy.NEVER)
-                .setDistributionMode(COPY)
-                .setFilter(filters.isEmpty() ? null : filters)
-                .setCapabilities(capabilities.toArray(Symbol[]::new));
+                .setCapabilities(Capabilities.TOPIC, Capabilities.SHARED, Capabilities.GLOBAL);
+        Source echo = Termini.source(whole, DestinationKind.TOPIC, found.terms(), false, filters);
         return new SourceRequest(found.source(), found.terms(), false, echo);
     }
 

@@ -6,13 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.Performative;
+import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.session.EdgeSession;
-import org.larchmq.protocol.session.EdgeTransaction;
 
 /** The open transactions of a connection. Any of its links may take part in any of them. */
 @NullMarked
@@ -32,20 +36,40 @@ final class Transactions {
             throw new ProtocolException(
                     ErrorCode.LIMIT_REACHED,
                     "the connection has " + MAX_OPEN + " open transactions; commit or roll back some");
-        EdgeTransaction work = session.begin();
-        open.put(work.id(), new AmqpTransaction(work, coordinator));
-        return new Binary(ByteBuffer.allocate(Long.BYTES).putLong(work.id()).array());
+        var transaction = new AmqpTransaction(session.begin(), coordinator);
+        open.put(transaction.work().id(), transaction);
+        return transaction.id();
     }
 
     /** @throws ProtocolException TRANSACTION_UNKNOWN */
     AmqpTransaction find(@Nullable Binary id) {
-        AmqpTransaction found = id == null || id.getLength() != Long.BYTES
-                ? null
-                : open.get(ByteBuffer.wrap(id.asByteArray()).getLong());
+        AmqpTransaction found = lookUp(id);
         if (found == null)
             throw new ProtocolException(
                     ErrorCode.TRANSACTION_UNKNOWN, "the transaction was not declared on this connection, or has ended");
         return found;
+    }
+
+    private @Nullable AmqpTransaction lookUp(@Nullable Binary id) {
+        if (id == null || id.getLength() != Long.BYTES) return null;
+        return open.get(ByteBuffer.wrap(id.asByteArray()).getLong());
+    }
+
+    /** Makes the commit of a transaction fail, if it is open. */
+    void fail(@Nullable Binary id, String why) {
+        AmqpTransaction found = lookUp(id);
+        if (found != null) found.fail(why);
+    }
+
+    void failIfNamed(@Nullable DeliveryState state, String why) {
+        if (state instanceof TransactionalState transactional) fail(transactional.getTxnId(), why);
+    }
+
+    /** A transaction must not commit without work that came on a failed link or session. */
+    void discarded(Performative frame) {
+        String why = "some of its work was lost with a link or session that has failed";
+        if (frame instanceof Transfer transfer) failIfNamed(transfer.getState(), why);
+        else if (frame instanceof Disposition disposition) failIfNamed(disposition.getState(), why);
     }
 
     void discharge(AmqpTransaction transaction, boolean commit, Consumer<Answer> done) {

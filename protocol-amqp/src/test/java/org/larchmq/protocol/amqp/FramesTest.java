@@ -8,7 +8,6 @@ import static org.larchmq.protocol.amqp.RawClient.receiver;
 import static org.larchmq.protocol.amqp.RawClient.sender;
 
 import jakarta.jms.JMSConsumer;
-import jakarta.jms.JMSContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -21,31 +20,19 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.management.ObjectName;
-import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
-import org.apache.qpid.protonj2.codec.CodecFactory;
-import org.apache.qpid.protonj2.codec.Decoder;
-import org.apache.qpid.protonj2.engine.impl.ProtonIncomingDelivery;
-import org.apache.qpid.protonj2.engine.impl.ProtonOutgoingDelivery;
-import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Data;
-import org.apache.qpid.protonj2.types.messaging.Header;
 import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Released;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
-import org.apache.qpid.protonj2.types.transactions.Declared;
-import org.apache.qpid.protonj2.types.transactions.Discharge;
-import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Close;
-import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
-import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.Flow;
@@ -53,46 +40,14 @@ import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.apache.qpid.protonj2.types.transport.Transfer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.message.DeliveryProperties;
 
 /** Flow control, outcomes and errors, frame by frame. */
-class FramesTest extends AmqpBroker {
+class FramesTest extends FrameClient {
     private static final int FRAME_PAYLOAD = 60_000;
-
-    private RawClient client;
-    private JMSContext jms;
-
-    @BeforeEach
-    void connect() throws IOException {
-        client = closeLater(new RawClient(port())).open();
-        jms = larch("");
-    }
-
-    private void enqueue(String... texts) {
-        for (String text : texts) jms.createProducer().send(jms.createQueue(name), text);
-    }
-
-    private JMSConsumer consumer() {
-        return jms.createConsumer(jms.createQueue(name));
-    }
-
-    private long receive(String text, int deliveryCount) throws IOException {
-        Transfer transfer = client.expect(Transfer.class);
-        Decoder decoder = CodecFactory.getDecoder();
-        Header header = (Header)
-                decoder.readObject(ProtonByteArrayBufferAllocator.wrapped(client.payload), decoder.newDecoderState());
-        assertThat(new String(client.payload, UTF_8)).endsWith(text);
-        assertThat(header.getDeliveryCount()).isEqualTo(deliveryCount);
-        return transfer.getDeliveryId();
-    }
-
-    private DeliveryState result() throws IOException {
-        return client.expect(Disposition.class).getState();
-    }
 
     private void sendRest(int handle, byte[] message, int from, int to) throws IOException {
         for (int at = from; at < to; at += FRAME_PAYLOAD) {
@@ -124,7 +79,7 @@ class FramesTest extends AmqpBroker {
         client.send(client.flow(0, 0, 2));
         receive("one", 0);
         receive("two", 0);
-        client.send(outcome(0, Accepted.getInstance()).setLast(0xFFFF_FFF0L).setSettled(false));
+        client.send(outcome(0, Accepted.getInstance()).setLast(0x7FFF_FFF0L).setSettled(false));
         assertThat(List.of(result(), result())).containsOnly(Accepted.getInstance());
         client.send(new Close());
         client.expect(Close.class);
@@ -207,15 +162,24 @@ class FramesTest extends AmqpBroker {
     }
 
     @Test
-    void aMessageAboveTheReceiversLimitIsDeadLettered() throws Exception {
+    void aMessageAboveTheReceiversLimitEndsTheLinkAndStaysForOthers() throws Exception {
         enqueue("x".repeat(2000), "small");
         client.send(receiver(0, name).setMaxMessageSize(1000).setSenderSettleMode(SenderSettleMode.SETTLED));
         client.send(client.flow(0, 0, 1));
-        receive("small", 0);
-        assertThat(deadLetter(jms).getStringProperty(DeliveryProperties.CAUSE)).contains("max-message-size");
-        client.send(new Close());
-        client.expect(Close.class);
-        assertThat(consumer().receiveNoWait()).isNull();
+        assertThat(linkError()).isEqualTo("amqp:link:message-size-exceeded");
+        assertThat(leftAfterClose()).containsExactly("x".repeat(2000), "small");
+    }
+
+    @Test
+    void aMessageAboveTheBrokersLimitIsRejectedAndEndsTheLink() throws Exception {
+        byte[] tooLarge = encode(new Data(new byte[MAX_MESSAGE_BYTES + 500_000]));
+        client.send(sender(0, name));
+        client.send(client.transfer(0).setMore(true));
+        sendRest(0, tooLarge, 0, MAX_MESSAGE_BYTES + 1);
+        assertThat(result().toString()).contains("message-size-exceeded", "LARCH-8", "limits.maxMessage");
+        assertThat(linkError()).isEqualTo("amqp:link:message-size-exceeded");
+        sendRest(0, tooLarge, MAX_MESSAGE_BYTES + 1, tooLarge.length);
+        assertThat(leftAfterClose()).isEmpty();
     }
 
     @ParameterizedTest
@@ -242,12 +206,10 @@ class FramesTest extends AmqpBroker {
 
     @Test
     void badMessagesAreRejectedAndTheLinkGoesOn() throws Exception {
-        byte[] tooLarge = encode(new Data(new byte[MAX_MESSAGE_BYTES + 500_000]));
         client.send(sender(0, name));
-        client.send(client.transfer(0).setMore(true));
-        sendRest(0, tooLarge, 0, tooLarge.length);
-        assertThat(result().toString()).contains("message-size-exceeded", "LARCH-8", "limits.maxMessage");
-        client.send(client.transfer(0), Arrays.copyOf(tooLarge, 100));
+        client.send(client.transfer(0));
+        assertThat(result().toString()).contains("decode-error", "no section");
+        client.send(client.transfer(0), Arrays.copyOf(encode(new Data(new byte[1000])), 100));
         assertThat(result().toString()).contains("decode-error", "truncated");
         client.send(client.transfer(0), encode(new AmqpValue<>("good")));
         assertThat(result()).isEqualTo(Accepted.getInstance());
@@ -287,7 +249,7 @@ class FramesTest extends AmqpBroker {
     }
 
     @Test
-    void theEngineKeepsNoDeliveriesThatWereSettledOrDetached() throws Exception {
+    void deliveriesThatWereSettledOrDetachedAreForgotten() throws Exception {
         client.send(sender(2, name));
         for (int i = 0; i < 100; i++) client.send(client.transfer(2), encode(new AmqpValue<>("small")));
         for (int i = 0; i < 100; i++) result();
@@ -309,8 +271,8 @@ class FramesTest extends AmqpBroker {
         client.expect(Flow.class);
 
         assertThat(liveObjects(ConsumerLink.class)).isPositive();
-        assertThat(liveObjects(ProtonOutgoingDelivery.class)).isLessThan(20);
-        assertThat(liveObjects(ProtonIncomingDelivery.class)).isLessThan(20);
+        assertThat(liveObjects(Settlement.class)).isLessThan(20);
+        assertThat(liveObjects(IncomingDelivery.class)).isLessThan(20);
     }
 
     private static int liveObjects(Class<?> type) throws Exception {
@@ -324,47 +286,13 @@ class FramesTest extends AmqpBroker {
         return row.find() ? Integer.parseInt(row.group(1)) : 0;
     }
 
-    private Binary declare() throws IOException {
-        client.send(client.transfer(1), encode(new AmqpValue<>(new Declare())));
-        return ((Declared) result()).getTxnId();
-    }
-
-    @Test
-    void anUnsettledDeliveryStaysAcquiredAfterARollback() throws Exception {
-        enqueue("one");
-        client.send(receiver(0, name));
-        client.send(client.flow(0, 0, 10));
-        long id = receive("one", 0);
-        client.send(sender(1, null).setTarget(new Coordinator()));
-        for (boolean fail : List.of(true, false)) {
-            Binary transaction = declare();
-            client.send(
-                    outcome(id, new TransactionalState().setTxnId(transaction).setOutcome(Accepted.getInstance()))
-                            .setSettled(false));
-            client.send(
-                    client.transfer(1),
-                    encode(new AmqpValue<>(new Discharge().setTxnId(transaction).setFail(fail))));
-            assertThat(result()).isEqualTo(Accepted.getInstance());
-        }
-        client.send(new Close());
-        client.expect(Close.class);
-        assertThat(consumer().receiveNoWait()).isNull();
-    }
-
     @Test
     void aRefusedLinkHasNoTerminusAndNoCredit() throws Exception {
         client.send(sender(0, "bad\nname"));
         assertThat(client.expect(Attach.class).hasTarget()).isFalse();
         assertThat(client.expect(Detach.class).getError().getCondition()).hasToString("amqp:not-found");
-        client.send(client.transfer(0), encode(new AmqpValue<>("m")));
-        assertThat(client.expect(Close.class).getError().getDescription()).contains("without link credit");
-    }
-
-    @Test
-    void aDuplicateLinkNameIsAnError() throws Exception {
-        client.send(sender(0, name));
-        client.send(sender(0, name).setHandle(1));
-        assertThat(client.expect(Close.class).getError().getDescription()).contains("LARCH-18", "already attached");
+        client.send(client.transfer(0), text("m"));
+        assertThat(leftAfterClose()).isEmpty();
     }
 
     @Test

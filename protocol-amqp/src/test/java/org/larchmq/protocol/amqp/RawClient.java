@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.ProtonBufferAllocator;
 import org.apache.qpid.protonj2.buffer.ProtonBufferUtils;
@@ -21,6 +23,7 @@ import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.Role;
@@ -30,9 +33,22 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
-    private int nextDeliveryId;
-    private int transfersRead;
+    private final Map<Integer, Counts> sessions = new HashMap<>();
+    /** The session that is written to. */
+    private int channel;
+
+    /** Of the last frame that was read. */
     byte[] payload;
+
+    int channelOfFrame;
+    int largestFrameBytes;
+    private Disposition range;
+
+    private static final class Counts {
+        int nextDeliveryId;
+        int transfersSent;
+        int transfersRead;
+    }
 
     RawClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -43,12 +59,30 @@ final class RawClient implements AutoCloseable {
 
     /** Opens the connection and a session on channel 0, without SASL. */
     RawClient open() throws IOException {
+        return open(new Open().setContainerId("raw"));
+    }
+
+    RawClient open(Open open) throws IOException {
         write(ByteBuffer.allocate(8).putLong(AmqpProtocol.AMQP_HEADER).array());
         assertThat(in.readLong()).isEqualTo(AmqpProtocol.AMQP_HEADER);
-        send(new Open().setContainerId("raw"));
-        send(new Begin().setNextOutgoingId(0).setIncomingWindow(100_000).setOutgoingWindow(100_000));
+        send(open);
+        send(begin());
         expect(Begin.class);
         return this;
+    }
+
+    static Begin begin() {
+        return new Begin().setNextOutgoingId(0).setIncomingWindow(100_000).setOutgoingWindow(100_000);
+    }
+
+    /** Chooses the channel of the following frames. */
+    RawClient on(int number) {
+        channel = number;
+        return this;
+    }
+
+    private Counts counts(int number) {
+        return sessions.computeIfAbsent(number, absent -> new Counts());
     }
 
     static byte[] encode(Object... values) {
@@ -74,7 +108,9 @@ final class RawClient implements AutoCloseable {
     }
 
     void send(Object performative, byte... bytes) throws IOException {
-        write(frame(performative, bytes));
+        if (performative instanceof Begin) sessions.remove(channel);
+        if (performative instanceof Transfer) counts(channel).transfersSent++;
+        write(ByteBuffer.wrap(frame(performative, bytes)).putShort(6, (short) channel).array());
     }
 
     static Attach sender(int handle, String address) {
@@ -98,18 +134,19 @@ final class RawClient implements AutoCloseable {
 
     /** The first transfer of a new delivery. */
     Transfer transfer(int handle) {
+        int id = counts(channel).nextDeliveryId++;
         return new Transfer()
                 .setHandle(handle)
-                .setDeliveryTag(new byte[] {(byte) nextDeliveryId})
-                .setDeliveryId(nextDeliveryId++)
+                .setDeliveryTag(new byte[] {(byte) id})
+                .setDeliveryId(id)
                 .setMessageFormat(0);
     }
 
     Flow flow(int handle, int deliveryCount, int credit) {
         return new Flow()
-                .setNextIncomingId(transfersRead)
+                .setNextIncomingId(counts(channel).transfersRead)
                 .setIncomingWindow(100_000)
-                .setNextOutgoingId(0)
+                .setNextOutgoingId(counts(channel).transfersSent)
                 .setOutgoingWindow(100_000)
                 .setHandle(handle)
                 .setDeliveryCount(deliveryCount)
@@ -124,19 +161,42 @@ final class RawClient implements AutoCloseable {
                 .setSettled(true);
     }
 
-    /** Skips frames up to one of a type. An unexpected transfer, detach or close fails. */
+    /** Skips frames up to one of a type. An unexpected transfer, detach, end or close fails. */
     <T> T expect(Class<T> type) throws IOException {
         while (true) {
-            ProtonBuffer frame = ProtonByteArrayBufferAllocator.wrapped(in.readNBytes(in.readInt() - 4))
-                    .setReadOffset(4);
-            if (!frame.isReadable()) continue;
-            Object performative = CodecFactory.getDecoder()
-                    .readObject(frame, CodecFactory.getDecoder().newDecoderState());
-            payload = ProtonBufferUtils.toByteArray(frame);
-            if (performative instanceof Transfer) transfersRead++;
+            Object performative = read();
             if (type.isInstance(performative)) return type.cast(performative);
-            assertThat(performative).isNotInstanceOfAny(Transfer.class, Detach.class, Close.class);
+            assertThat(performative).isNotInstanceOfAny(Transfer.class, Detach.class, End.class, Close.class);
         }
+    }
+
+    /** Returns the next performative. A disposition of several deliveries is returned as one for each. */
+    Object read() throws IOException {
+        if (range != null) return takeFromRange();
+        byte[] bytes;
+        do {
+            bytes = in.readNBytes(in.readInt() - 4);
+        } while (bytes.length == 4);
+        largestFrameBytes = Math.max(largestFrameBytes, bytes.length + 4);
+        channelOfFrame = Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(2));
+        ProtonBuffer frame = ProtonByteArrayBufferAllocator.wrapped(bytes).setReadOffset(4);
+        Object performative = CodecFactory.getDecoder()
+                .readObject(frame, CodecFactory.getDecoder().newDecoderState());
+        payload = ProtonBufferUtils.toByteArray(frame);
+        if (performative instanceof Transfer) counts(channelOfFrame).transfersRead++;
+        if (!(performative instanceof Disposition disposition)) return performative;
+        range = disposition;
+        return takeFromRange();
+    }
+
+    private Disposition takeFromRange() {
+        Disposition one = new Disposition()
+                .setRole(range.getRole())
+                .setFirst(range.getFirst())
+                .setSettled(range.getSettled())
+                .setState(range.getState());
+        range = range.hasLast() && range.getLast() > range.getFirst() ? range.setFirst(range.getFirst() + 1) : null;
+        return one;
     }
 
     /** Ends the output, and reads until the broker closes the connection. */

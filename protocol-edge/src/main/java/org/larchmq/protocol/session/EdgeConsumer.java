@@ -47,6 +47,11 @@ public final class EdgeConsumer {
             return true;
         }
 
+        /** True requeues the message for other consumers, without using credit. */
+        default boolean declines(MessageReader message) {
+            return false;
+        }
+
         /** Whether a large body may come in parts; see {@link DeliveryBody#isStreamed}. */
         default boolean canStream(MessageReader message) {
             return false;
@@ -173,6 +178,12 @@ public final class EdgeConsumer {
     /** Returns false while the body is being loaded. */
     private boolean deliverNext() {
         Queued next = queue.getFirst();
+        if (listener.declines(next.message)) {
+            takeFirst();
+            next.body.close();
+            next.delivery.release();
+            return true;
+        }
         try {
             if (!next.body.load(listener.canStream(next.message), channel.door().maxMessageBytes(), resume))
                 return false;
@@ -295,7 +306,7 @@ public final class EdgeConsumer {
         channel.request((broker, requestId) -> broker.closeConsumer(requestId, id, lastDelivered), done);
         EdgeDelivery.giveBack(
                 channel,
-                new ArrayList<>(unsettled.stream().filter(EdgeDelivery::isHeld).toList()),
+                new ArrayList<>(unsettled.stream().filter(EdgeDelivery::isRequeuedOnClose).toList()),
                 how);
     }
 

@@ -34,6 +34,7 @@ public final class EdgeDelivery {
     private final int deliveryCount;
     private State state;
     private boolean isKeptOnRollback;
+    private boolean isKeptOnClose;
     private boolean wasRolledBack;
 
     EdgeDelivery(BrokerChannel channel, EdgeConsumer consumer, long sequence, int deliveryCount) {
@@ -82,6 +83,15 @@ public final class EdgeDelivery {
     /** Whether the consumer still holds the message after a rollback. By default it is requeued. */
     public void keepOnRollback(boolean keep) {
         isKeptOnRollback = keep;
+    }
+
+    /** Whether the message still awaits its outcome after its consumer has closed. By default it is requeued. */
+    public void keepOnClose(boolean keep) {
+        isKeptOnClose = keep;
+    }
+
+    boolean isRequeuedOnClose() {
+        return isHeld() && !isKeptOnClose;
     }
 
     boolean enlist() {

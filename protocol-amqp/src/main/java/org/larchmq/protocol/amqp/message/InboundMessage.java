@@ -49,10 +49,9 @@ public final class InboundMessage {
     }
 
     /** Takes the next bytes, which must not change afterwards. */
-    public void feed(byte[] bytes, boolean isLast) {
-        ByteBuffer in = pending == null
-                ? ByteBuffer.wrap(bytes)
-                : pending.putBytes(bytes).toByteBuffer();
+    public void feed(ByteBuffer bytes, boolean isLast) {
+        if (pending != null) AmqpWriter.append(pending, bytes);
+        ByteBuffer in = pending == null ? bytes : pending.toByteBuffer();
         while (in.hasRemaining()) {
             if (form == BodyForm.ENCODED) {
                 sink.accept(take(in, in.remaining()));
@@ -66,6 +65,7 @@ public final class InboundMessage {
         }
         if (isLast && (payloadLeft > 0 || in.hasRemaining()))
             throw ProtocolException.malformed("the message is truncated");
+        if (isLast && previous == null) throw ProtocolException.malformed("the message has no section");
         if (!in.hasRemaining()) {
             pending = null;
         } else if (pending == null || in.position() > 0) {

@@ -121,7 +121,7 @@ class ConversionTest {
         InboundMessage message = new InboundMessage(NOW, piece -> AmqpWriter.append(body, piece));
         for (int at = 0; at < amqp.length; at += frameBytes)
             message.feed(
-                    Arrays.copyOfRange(amqp, at, Math.min(amqp.length, at + frameBytes)),
+                    ByteBuffer.wrap(amqp, at, Math.min(amqp.length - at, frameBytes)),
                     at + frameBytes >= amqp.length);
         return message.finish().encode(1, 1, body.toByteBuffer());
     }
@@ -203,7 +203,7 @@ class ConversionTest {
     @Test
     void metadataIsRefusedByItsClaimedSize() {
         byte[] start = Arrays.copyOf(HexFormat.of().parseHex("005374d17fffffff"), 100);
-        assertThatThrownBy(() -> new InboundMessage(NOW, piece -> {}).feed(start, false))
+        assertThatThrownBy(() -> new InboundMessage(NOW, piece -> {}).feed(ByteBuffer.wrap(start), false))
                 .hasMessageContaining("196608");
     }
 

@@ -1,0 +1,177 @@
+package org.larchmq.protocol.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.larchmq.protocol.amqp.RawClient.begin;
+import static org.larchmq.protocol.amqp.RawClient.encode;
+import static org.larchmq.protocol.amqp.RawClient.outcome;
+import static org.larchmq.protocol.amqp.RawClient.receiver;
+import static org.larchmq.protocol.amqp.RawClient.sender;
+
+import jakarta.jms.JMSConsumer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Source;
+import org.apache.qpid.protonj2.types.transactions.Coordinator;
+import org.apache.qpid.protonj2.types.transactions.Declare;
+import org.apache.qpid.protonj2.types.transactions.Declared;
+import org.apache.qpid.protonj2.types.transactions.Discharge;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.End;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.Transfer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions frame by frame (specification, part 4): a commit applies all of its work, or fails. */
+class TransactionsTest extends FrameClient {
+    private static final int COORDINATOR = 9;
+
+    private Binary transaction;
+
+    @BeforeEach
+    void attachCoordinator() throws IOException {
+        client.send(sender(COORDINATOR, null).setTarget(new Coordinator()));
+        declare();
+    }
+
+    private void declare() throws IOException {
+        client.send(client.transfer(COORDINATOR), encode(new AmqpValue<>(new Declare())));
+        transaction = ((Declared) result()).getTxnId();
+    }
+
+    private DeliveryState inTransaction(Outcome outcome) {
+        return new TransactionalState().setTxnId(transaction).setOutcome(outcome);
+    }
+
+    private DeliveryState discharge(boolean commit) throws IOException {
+        Transfer request = client.on(0).transfer(COORDINATOR);
+        client.send(request, encode(new AmqpValue<>(new Discharge().setTxnId(transaction).setFail(!commit))));
+        Disposition reply;
+        do {
+            reply = client.expect(Disposition.class);
+        } while (reply.getRole() != Role.RECEIVER || reply.getFirst() != request.getDeliveryId());
+        return reply.getState();
+    }
+
+    private void assertCommitFails() throws IOException {
+        assertThat(((Rejected) discharge(true)).getError().getCondition()).hasToString("amqp:transaction:rollback");
+    }
+
+    private long receiveOne() throws IOException {
+        enqueue("one");
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 1));
+        return receive("one", 0);
+    }
+
+    private void detach() throws IOException {
+        client.send(new Detach().setHandle(0));
+        client.expect(Detach.class);
+    }
+
+    @Test
+    void anUnsettledDeliveryStaysAcquiredAfterARollback() throws Exception {
+        long id = receiveOne();
+        for (boolean commit : List.of(false, true)) {
+            client.send(outcome(id, inTransaction(Accepted.getInstance())).setSettled(false));
+            assertThat(discharge(commit)).isEqualTo(Accepted.getInstance());
+            declare();
+        }
+        assertThat(leftAfterClose()).isEmpty();
+    }
+
+    @Test
+    void anOutcomeAfterTheDetachFailsTheCommit() throws Exception {
+        long id = receiveOne();
+        detach();
+        client.send(outcome(id, inTransaction(Accepted.getInstance())));
+        assertCommitFails();
+        assertThat(leftAfterClose()).containsExactly("one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true,true", "true,false,true", "false,true,true", "false,false,true", "true,false,false", "false,true,false", "false,false,false"})
+    void anOutcomeBeforeTheDetachFollowsItsTransaction(boolean accept, boolean settle, boolean commit) throws Exception {
+        client.send(outcome(receiveOne(), inTransaction(accept ? Accepted.getInstance() : new Rejected()))
+                .setSettled(settle));
+        detach();
+        try (JMSConsumer other = consumer()) {
+            assertThat(other.receiveNoWait()).isNull();
+        }
+        assertThat(discharge(commit)).isEqualTo(Accepted.getInstance());
+        assertThat(leftAfterClose()).isEqualTo(commit ? List.of() : List.of("one"));
+        if (commit && !accept) assertThat(deadLetter(jms)).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failed link", "failed session", "partly sent", "refused and settled"})
+    void aMessageThatIsNotStoredFailsTheCommit(String how) throws Exception {
+        client.on(1).send(begin());
+        client.send(sender(0, name));
+        client.send(client.transfer(0).setState(inTransaction(null)), text("stored"));
+        result();
+        switch (how) {
+            case "failed link" -> {
+                client.send(client.transfer(0).setResume(true));
+                linkError();
+                client.send(client.transfer(0).setState(inTransaction(null)), text("lost"));
+            }
+            case "failed session" -> {
+                client.send(client.flow(5, 0, 0));
+                client.expect(End.class);
+                client.send(client.transfer(0).setState(inTransaction(null)), text("lost"));
+            }
+            case "partly sent" -> {
+                client.send(client.transfer(0).setState(inTransaction(null)).setMore(true), text("lost"));
+                detach();
+            }
+            default -> client.send(client.transfer(0).setState(inTransaction(null)).setSettled(true), (byte) 1);
+        }
+        assertCommitFails();
+        assertThat(leftAfterClose()).isEmpty();
+    }
+
+    @Test
+    void aRollbackTakesBackWhatTheTransactionHasAcquired() throws Exception {
+        enqueue("one");
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 1).setProperties(Map.of(Symbol.valueOf("txn-id"), transaction)));
+        assertThat(((TransactionalState) client.expect(Transfer.class).getState()).getTxnId())
+                .isEqualTo(transaction);
+        discharge(false);
+        assertThat(consumer().receiveBody(String.class, SOON)).isEqualTo("one");
+    }
+
+    @Test
+    void anUnknownTransactionEndsTheLink() throws Exception {
+        discharge(false);
+        assertThat(discharge(true).toString()).contains("amqp:transaction:unknown-id");
+        client.send(sender(0, name));
+        client.send(client.transfer(0).setState(inTransaction(null)), text("m"));
+        assertThat(linkError()).isEqualTo("amqp:transaction:unknown-id");
+    }
+
+    @Test
+    void aControllerThatWouldNotHearARejectionGetsADetach() throws Exception {
+        client.send(sender(0, null)
+                .setTarget(new Coordinator())
+                .setSource(new Source().setOutcomes(Accepted.DESCRIPTOR_SYMBOL)));
+        client.send(client.transfer(0), encode(new AmqpValue<>(new Discharge().setTxnId(new Binary(new byte[1])))));
+        assertThat(linkError()).isEqualTo("amqp:transaction:unknown-id");
+        client.send(client.transfer(COORDINATOR).setSettled(true), encode(new AmqpValue<>(new Declare())));
+        assertThat(linkError()).isEqualTo("amqp:illegal-state");
+    }
+}
