@@ -33,20 +33,20 @@ on_exit() {
 }
 trap 'eval "$exit_commands"' EXIT
 
-# Runs a command, and records its duration and whether it failed.
-steps=()
-failed_steps=0
+# Runs a command, and records its duration and whether it failed. A file holds the results, so steps may run in the background.
+steps=$(mktemp)
+on_exit 'rm -f "$steps"'
 step() {
     local began=$SECONDS result=ok
     echo "==> $*"
-    "$@" || result=FAILED failed_steps=$((failed_steps + 1))
-    steps+=("$(printf '%-6s %5d s  %s' "$result" $((SECONDS - began)) "$*")")
+    "$@" || result=FAILED
+    printf '%-6s %5d s  %s\n' "$result" $((SECONDS - began)) "$*" >>"$steps"
     [ "$result" = ok ]
 }
 
 # The command of docs/internals/releasing.md, without touching the local Maven repository.
 release() {
-    mvn -B -q -Prelease -DskipTests deploy -DaltDeploymentRepository="releases::$LARCHMQ_REPOSITORY" -Dmaven.install.skip
+    mvn -B -q -T2 -Prelease -DskipTests deploy -DaltDeploymentRepository="releases::$LARCHMQ_REPOSITORY" -Dmaven.install.skip
 }
 
 forget_test_reports() {
@@ -66,11 +66,11 @@ summarize() {
     failed=$(($(total failures) + $(total errors)))
     skipped=$(total skipped)
     passed=$(($(total tests) - failed - skipped))
-    printf '%s\n' "${steps[@]}"
+    cat "$steps"
     echo "$passed passed, $failed failed, $skipped skipped"
     # The conformance run over AMQP skips only the known differences in tck-runner/qpid-jms-exceptions.txt.
     unexpected=$(find . -path '*/target/surefire-reports/TEST-*.xml' ! -name '*-qpid.xml' -exec grep -H '<skipped' {} + || true)
     [ -z "$unexpected" ] || printf 'A skipped test counts as a failure:\n%s\n' "$unexpected"
-    [ "$failed_steps" -eq 0 ] && [ "$failed" -eq 0 ] && [ -z "$unexpected" ] &&
+    ! grep -q '^FAILED' "$steps" && [ "$failed" -eq 0 ] && [ -z "$unexpected" ] &&
         { [ "$passed" -gt 0 ] || [ "${1:-}" = --tests-optional ]; }
 }
