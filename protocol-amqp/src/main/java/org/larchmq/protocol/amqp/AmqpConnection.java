@@ -97,6 +97,7 @@ final class AmqpConnection {
                 new Transactions(session),
                 new LinkedHashSet<>(),
                 new UnsettledLimit(),
+                new Undeliverables(),
                 budget);
         channelMax = open.getChannelMax(); // so that each session can answer on the client's channel
         out.frame(

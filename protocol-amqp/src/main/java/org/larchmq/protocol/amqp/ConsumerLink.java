@@ -45,13 +45,9 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     /** The consumer gets more credit than this in steps. */
     private static final int CREDIT_STEP = 1 << 30;
 
-    private static final int MAX_UNDELIVERABLE = 10_000;
-
     private final SenderCredit credit = new SenderCredit();
     private final Set<Settlement> unsettled = new LinkedHashSet<>();
-    /** The latest messages that the client has called undeliverable here. */
-    private final Set<MessageId> undeliverable = new LinkedHashSet<>();
-
+    private final Object token = new Object();
     private final Runnable resume = this::resume;
     private @Nullable SourceRequest request;
     private @Nullable EdgeConsumer consumer;
@@ -193,7 +189,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     @Override
     public boolean declines(MessageReader message) {
-        return !undeliverable.isEmpty() && undeliverable.contains(idOf(message));
+        return context.undeliverables().contains(token, idOf(message));
     }
 
     private static MessageId idOf(MessageReader message) {
@@ -202,9 +198,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     /** Keeps a message away from this link (specification 3.4.5). */
     void decline(MessageId message) {
-        undeliverable.add(message);
-        if (undeliverable.size() > MAX_UNDELIVERABLE)
-            undeliverable.remove(undeliverable.iterator().next());
+        context.undeliverables().add(token, message);
     }
 
     @Override

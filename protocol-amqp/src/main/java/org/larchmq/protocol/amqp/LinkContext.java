@@ -21,4 +21,5 @@ record LinkContext(
         Transactions transactions,
         Set<ConsumerLink> blocked,
         UnsettledLimit unsettled,
+        Undeliverables undeliverables,
         EndpointBudget budget) {}

@@ -1,7 +1,9 @@
 package org.larchmq.protocol.amqp;
 
+import java.util.Map;
 import java.util.Objects;
 import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Modified;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -15,7 +17,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
+import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.connection.EdgeConnection;
 import org.larchmq.protocol.session.EdgeDelivery;
 
 /** Applies the receiver's outcome for one delivery (specification 3.4 and 4.4.2). */
@@ -120,12 +124,26 @@ final class Settlement {
         } else if (given instanceof Rejected rejected) {
             held.fail(new OnReturn(OnReturn.AS_SET, "rejected by the consumer", describe(rejected.getError())));
         } else if (given instanceof Modified modified) {
+            Map<Symbol, Object> annotations = modified.getMessageAnnotations();
+            if (annotations != null && !annotations.isEmpty()) reportAnnotations();
             if (modified.isUndeliverableHere()) link.decline(message);
             if (modified.isDeliveryFailed()) held.fail(OnReturn.NOTHING_SAID);
             else held.release();
         } else {
             held.release();
         }
+    }
+
+    /** A disposition cannot be refused, and a stored message never changes. */
+    private void reportAnnotations() {
+        EdgeConnection connection = link.context.connection();
+        connection
+                .endpoint()
+                .refusals()
+                .report(
+                        connection.route().client(),
+                        ErrorCode.UNSUPPORTED,
+                        "the annotations of a modified outcome are not applied; accept the message and send a changed copy");
     }
 
     private static String describe(@Nullable ErrorCondition error) {
