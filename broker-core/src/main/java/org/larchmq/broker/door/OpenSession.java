@@ -286,6 +286,12 @@ public final class OpenSession implements BrokerSession {
     }
 
     @Override
+    public void findDestination(int requestId, DestinationKind kind, String name) {
+        begin();
+        destinations.lookUp(requestId, kind, name);
+    }
+
+    @Override
     public void restoreDestination(int requestId, DestinationKind kind, String name) {
         begin();
         destinations.restore(requestId, kind, name);

@@ -32,6 +32,14 @@ public sealed interface Answer {
         RETURN_PREFETCH
     }
 
+    /** Whether a destination exists. */
+    enum Presence implements Answer {
+        EXISTS,
+        /** The topic does not exist yet, but a wildcard subscription that starts with a literal word matches it. */
+        SUBSCRIBED,
+        ABSENT
+    }
+
     /** The consumer holds a requeued message again, under its earlier delivery sequence. */
     record Reclaimed(int deliveryCount) implements Answer {}
 

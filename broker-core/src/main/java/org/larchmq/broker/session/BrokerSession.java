@@ -174,6 +174,12 @@ public interface BrokerSession {
     /** Opens a destination, made when it is missing; with a temporary kind and an empty name a new one is made. */
     void openDestination(int requestId, DestinationKind kind, String name);
 
+    /**
+     * Looks for a permanent destination on all shards, and answers an {@link Answer.Presence}. A destination that the client
+     * may neither send to nor read is absent.
+     */
+    void findDestination(int requestId, DestinationKind kind, String name);
+
     /** Makes a temporary destination again that an earlier connection of the client had, under its name. */
     void restoreDestination(int requestId, DestinationKind kind, String name);
 

@@ -59,6 +59,7 @@ import org.larchmq.broker.sharding.Sharding;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.SpaceUsage;
 import org.larchmq.broker.subscription.SubscriptionCoordinator;
+import org.larchmq.broker.topology.DestinationLookup;
 import org.larchmq.broker.topology.DestinationRemoval;
 import org.larchmq.broker.topology.Destinations;
 import org.larchmq.broker.topology.MissingPartitions;
@@ -258,7 +259,8 @@ public final class Shard {
                 patterns,
                 dispatcher,
                 ownership,
-                new MissingPartitions(state, ownership, destinations, queries, cycle));
+                new MissingPartitions(ownership, destinations, queries, cycle),
+                new DestinationLookup(state, ownership, queries));
     }
 
     private Rooms rooms(Topology topology, Admission admission, Sessions sessions) {

@@ -9,8 +9,6 @@ import org.larchmq.broker.ownership.Ownership;
 import org.larchmq.broker.ownership.Retries;
 import org.larchmq.broker.ownership.ShardQueries;
 import org.larchmq.broker.ownership.ShardQuery;
-import org.larchmq.broker.ownership.ShardReport;
-import org.larchmq.broker.state.ShardState;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
@@ -33,18 +31,11 @@ public final class MissingPartitions {
     private final Set<ShardQuery> running = new HashSet<>();
     private final Set<ShardQuery> absent = new HashSet<>();
 
-    public MissingPartitions(
-            ShardState state, Ownership ownership, Destinations destinations, ShardQueries queries, CommitCycle cycle) {
+    public MissingPartitions(Ownership ownership, Destinations destinations, ShardQueries queries, CommitCycle cycle) {
         this.ownership = ownership;
         this.destinations = destinations;
         this.queries = queries;
         this.cycle = cycle;
-        ShardQueries.Handler exists = (query, reply) -> reply.accept(
-                state.find(query.kind() == ShardQuery.Kind.TOPIC, query.subject()) == null
-                        ? ShardReport.CLEAR
-                        : ShardReport.CLEAR.withItems(List.of(query.subject())));
-        queries.serve(ShardQuery.Kind.QUEUE, exists);
-        queries.serve(ShardQuery.Kind.TOPIC, exists);
     }
 
     /** Returns if no other shard is known to have the destination. Throws STALE_ROUTE, which clients retry, while it asks them. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.larchmq.broker.access.Permission;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.commit.CommitCycle;
@@ -205,6 +206,17 @@ public final class SessionDestinations {
         } catch (ProtocolException e) {
             refuse(requestId, e.code(), e.getMessage());
         }
+    }
+
+    public void lookUp(int requestId, DestinationKind kind, String name) {
+        if (Stream.of(Permission.SEND, Permission.CONSUME, Permission.BROWSE)
+                .noneMatch(use -> guard.allows(use, kind, name))) {
+            client.output().answered(requestId, Answer.Presence.ABSENT);
+            return;
+        }
+        topology.lookup().find(kind, name, answer -> {
+            if (!client.hasEnded()) client.output().answered(requestId, answer);
+        });
     }
 
     public void restore(int requestId, DestinationKind kind, String name) {

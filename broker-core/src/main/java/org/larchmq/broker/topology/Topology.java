@@ -25,6 +25,7 @@ public final class Topology {
     private final ShardState state;
     private final Ownership ownership;
     private final MissingPartitions missingPartitions;
+    private final DestinationLookup lookup;
 
     public Topology(
             BrokerSettings settings,
@@ -35,7 +36,9 @@ public final class Topology {
             PatternLifecycle patterns,
             Dispatcher dispatcher,
             Ownership ownership,
-            MissingPartitions missingPartitions) {
+            MissingPartitions missingPartitions,
+            DestinationLookup lookup) {
+        this.lookup = lookup;
         this.missingPartitions = missingPartitions;
         this.ownership = ownership;
         this.destinations = destinations;
@@ -102,6 +105,10 @@ public final class Topology {
 
     MissingPartitions missingPartitions() {
         return missingPartitions;
+    }
+
+    DestinationLookup lookup() {
+        return lookup;
     }
 
     PatternLifecycle patterns() {

@@ -94,6 +94,7 @@ final class AmqpConnection {
                 session,
                 open.getContainerId(),
                 property(open, "product").equals("QpidJMS"),
+                new AddressResolver(edge, session),
                 new Transactions(session),
                 new LinkedHashSet<>(),
                 new UnsettledLimit(),

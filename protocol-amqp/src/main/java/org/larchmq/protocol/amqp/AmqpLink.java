@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.session.EdgeSession;
 
@@ -92,12 +93,22 @@ abstract class AmqpLink {
         };
     }
 
+    /** Continues an attach with the destination that its terminus means. */
+    final void resolve(NodeName node, AddressResolver.Use use, Consumer<Address> step) {
+        context.addresses()
+                .resolve(
+                        node,
+                        use,
+                        address -> attachStep(answer -> step.accept(address)).accept(Answer.DONE),
+                        refused -> refuse(Errors.condition(refused)));
+    }
+
     /** Creates the node of a dynamic terminus, which is deleted with this link. */
     final void createTemporary(
             Symbol @Nullable [] capabilities, @Nullable Map<Symbol, Object> properties, Consumer<Address> created) {
         Termini.checkNodeProperties(properties);
         boolean isTopic = Capabilities.has(capabilities, Capabilities.TEMPORARY_TOPIC)
-                || Capabilities.has(capabilities, Capabilities.TOPIC);
+                || Capabilities.kindOf(capabilities) == DestinationKind.TOPIC;
         DestinationKind kind = isTopic ? DestinationKind.TEMPORARY_TOPIC : DestinationKind.TEMPORARY_QUEUE;
         session.open(new Address(kind, ""), attachStep(answer -> {
             Address address = new Address(kind, ((Answer.Opened) answer).name());

@@ -18,6 +18,8 @@ final class Capabilities {
     static final Symbol TEMPORARY_QUEUE = Symbol.valueOf("temporary-queue");
     static final Symbol TOPIC = Symbol.valueOf("topic");
     static final Symbol TEMPORARY_TOPIC = Symbol.valueOf("temporary-topic");
+    static final Symbol ANYCAST = Symbol.valueOf("anycast");
+    static final Symbol MULTICAST = Symbol.valueOf("multicast");
     static final Symbol SHARED = Symbol.valueOf("shared");
     static final Symbol GLOBAL = Symbol.valueOf("global");
 
@@ -25,8 +27,17 @@ final class Capabilities {
 
     /** Those that describe a kind of destination. */
     static List<Symbol> of(DestinationKind kind) {
-        if (kind.isTopic()) return kind.isTemporary() ? List.of(TOPIC, TEMPORARY_TOPIC) : List.of(TOPIC);
-        return kind.isTemporary() ? List.of(QUEUE, TEMPORARY_QUEUE) : List.of(QUEUE);
+        if (kind.isTopic())
+            return kind.isTemporary() ? List.of(TOPIC, MULTICAST, TEMPORARY_TOPIC) : List.of(TOPIC, MULTICAST);
+        return kind.isTemporary() ? List.of(QUEUE, ANYCAST, TEMPORARY_QUEUE) : List.of(QUEUE, ANYCAST);
+    }
+
+    /** The kind of destination that a terminus asks for, if any. */
+    static @Nullable DestinationKind kindOf(Symbol @Nullable [] capabilities) {
+        if (has(capabilities, TOPIC)) return DestinationKind.TOPIC;
+        if (has(capabilities, QUEUE)) return DestinationKind.QUEUE;
+        if (has(capabilities, MULTICAST)) return DestinationKind.TOPIC;
+        return has(capabilities, ANYCAST) ? DestinationKind.QUEUE : null;
     }
 
     static boolean has(Symbol @Nullable [] capabilities, Symbol wanted) {

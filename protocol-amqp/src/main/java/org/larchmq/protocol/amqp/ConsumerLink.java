@@ -1,6 +1,7 @@
 package org.larchmq.protocol.amqp;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -32,6 +33,7 @@ import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
+import org.larchmq.protocol.amqp.message.Addresses;
 import org.larchmq.protocol.amqp.message.OutboundMessage;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.session.DeliveryBody;
@@ -74,8 +76,17 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
             createTemporary(
                     source.getCapabilities(),
                     source.getDynamicNodeProperties(),
-                    created -> open(SourceRequest.of(remote.getName(), source.setAddress(created.name()))));
-        else open(SourceRequest.of(remote.getName(), source));
+                    created -> open(SourceRequest.of(remote.getName(), source.setAddress(created.name()), created)));
+        else resolveSource(source);
+    }
+
+    private void resolveSource(Source source) {
+        boolean isShared = Capabilities.has(source.getCapabilities(), Capabilities.SHARED);
+        resolve(
+                Addresses.parse(requireNonNullElse(source.getAddress(), ""))
+                        .or(Capabilities.kindOf(source.getCapabilities())),
+                isShared ? AddressResolver.Use.SHARE : AddressResolver.Use.RECEIVE,
+                address -> open(SourceRequest.of(remote.getName(), source, address)));
     }
 
     private void findSubscription() {

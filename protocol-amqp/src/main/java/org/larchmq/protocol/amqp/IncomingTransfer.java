@@ -1,13 +1,18 @@
 package org.larchmq.protocol.amqp;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.amqp.message.InboundMessage;
+import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.protocol.session.EdgeTransaction;
@@ -17,6 +22,8 @@ import org.larchmq.protocol.session.Upload;
 /** A message that is arriving, possibly in many frames. After a failure the rest is discarded, and the message is refused at its end. */
 @NullMarked
 final class IncomingTransfer {
+    private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
+
     private final LinkContext context;
     private @Nullable InboundMessage message;
     private @Nullable AmqpTransaction transaction;
@@ -67,28 +74,72 @@ final class IncomingTransfer {
         upload.write(piece);
     }
 
-    /** @param target null on an anonymous link */
-    void send(@Nullable Address target, Consumer<Answer> done) {
+    /**
+     * Resolves the message's addresses, and sends it.
+     *
+     * @param target null on an anonymous link
+     * @param askedKind what the link's prefix or capabilities ask for
+     */
+    void send(@Nullable Address target, @Nullable DestinationKind askedKind, Consumer<Answer> done) {
         if (transaction != null) transaction.transferEnded();
+        InboundMessage complete = message;
         try {
-            if (message != null) send(message, target != null ? target : message.to(), done);
+            if (complete != null) {
+                NodeName recipient = recipientOf(complete, target, askedKind);
+                if (recipient == null) sendTo(requireNonNull(target), complete, done);
+                else
+                    context.addresses()
+                            .resolveRecipient(recipient, to -> sendTo(to, complete, done), why -> refuse(why, done));
+                return;
+            }
         } catch (ProtocolException e) {
             fail(e);
         }
-        if (failure == null) return;
-        if (transaction != null) transaction.work().setRollbackOnly(failure);
-        context.connection().endpoint().tallies().refused(failure.code());
-        done.accept(failure);
+        refuse(requireNonNull(failure), done);
     }
 
-    private void send(InboundMessage complete, @Nullable Address to, Consumer<Answer> done) {
+    /** Returns null if the message goes to the link's target. */
+    private static @Nullable NodeName recipientOf(
+            InboundMessage complete, @Nullable Address target, @Nullable DestinationKind askedKind) {
+        if (target != null) {
+            DestinationKind wanted = askedKind != null || target.kind().isTemporary() ? null : complete.routingKind();
+            return wanted == null || wanted == target.kind() ? null : new NodeName(wanted, target.name());
+        }
+        NodeName to = complete.to(askedKind);
         if (to == null)
             throw new ProtocolException(
                     ErrorCode.INVALID_DESTINATION, "the link has no target address, so the message needs a 'to' field");
-        MessageBuilder builder = complete.finish();
+        return to;
+    }
+
+    private void sendTo(Address to, InboundMessage complete, Consumer<Answer> done) {
+        String bareReplyTo = complete.bareReplyTo();
+        if (bareReplyTo == null) {
+            store(to, complete, done);
+            return;
+        }
+        context.addresses().resolveReplyTo(bareReplyTo, replyTo -> {
+            complete.replyTo(replyTo);
+            store(to, complete, done);
+        });
+    }
+
+    private void store(Address to, InboundMessage complete, Consumer<Answer> done) {
         EdgeTransaction work = transaction == null ? null : transaction.work();
-        if (upload != null) context.session().send(to, builder, upload, work, done);
-        else context.session().send(to, builder, wholeBody != null ? wholeBody : ByteBuffer.allocate(0), work, done);
+        try {
+            MessageBuilder builder = complete.finish();
+            if (upload != null) context.session().send(to, builder, upload, work, done);
+            else context.session().send(to, builder, requireNonNullElse(wholeBody, NO_BODY), work, done);
+        } catch (ProtocolException e) {
+            refuse(Errors.refusal(e), done);
+        }
+    }
+
+    private void refuse(Answer.Refused why, Consumer<Answer> done) {
+        discard();
+        if (transaction != null) transaction.work().setRollbackOnly(why);
+        context.connection().endpoint().tallies().refused(why.code());
+        done.accept(why);
     }
 
     private void fail(ProtocolException why) {

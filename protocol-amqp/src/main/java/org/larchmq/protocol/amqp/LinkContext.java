@@ -18,6 +18,7 @@ record LinkContext(
         EdgeSession session,
         String containerId,
         boolean isQpidJms,
+        AddressResolver addresses,
         Transactions transactions,
         Set<ConsumerLink> blocked,
         UnsettledLimit unsettled,

@@ -7,8 +7,10 @@ import org.apache.qpid.protonj2.types.transport.Attach;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.amqp.message.Addresses;
+import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.message.Address;
 
 /** Stores the messages that a client sends. Without a target address, each message names its destination. */
@@ -17,6 +19,7 @@ final class ProducerLink extends InboundLink {
     private static final int CREDIT = 2000;
 
     private @Nullable Address address;
+    private @Nullable DestinationKind askedKind;
     private @Nullable IncomingTransfer current;
 
     ProducerLink(AmqpSession parent, Attach remote) {
@@ -26,6 +29,7 @@ final class ProducerLink extends InboundLink {
     @Override
     void attach() {
         Target target = remote.getTarget() instanceof Target given ? given : new Target();
+        askedKind = Capabilities.kindOf(target.getCapabilities());
         if (target.isDynamic()) {
             createTemporary(
                     target.getCapabilities(), target.getDynamicNodeProperties(), created -> accept(target, created));
@@ -34,9 +38,9 @@ final class ProducerLink extends InboundLink {
         } else if (target.getAddress().equals("$management")) {
             throw Errors.unsupported("AMQP management");
         } else {
-            Address named = Addresses.parse(
-                    target.getAddress(), Capabilities.has(target.getCapabilities(), Capabilities.TOPIC));
-            session.open(named, attachStep(opened -> accept(target, named)));
+            NodeName node = Addresses.parse(target.getAddress()).or(askedKind);
+            askedKind = node.kind();
+            resolve(node, AddressResolver.Use.SEND, to -> session.open(to, attachStep(opened -> accept(target, to))));
         }
     }
 
@@ -55,7 +59,7 @@ final class ProducerLink extends InboundLink {
         IncomingTransfer transfer = current != null ? current : new IncomingTransfer(context);
         current = delivery.isPartial() ? transfer : null;
         transfer.feed(delivery, payload);
-        if (!delivery.isPartial()) transfer.send(address, answer -> answered(delivery, answer));
+        if (!delivery.isPartial()) transfer.send(address, askedKind, answer -> answered(delivery, answer));
     }
 
     private void refuseOversized(IncomingDelivery delivery) {

@@ -37,21 +37,21 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
     private static final UnsignedLong SELECTOR_CODE = UnsignedLong.valueOf(0x468C_0000_0004L);
     private static final UnsignedLong NO_LOCAL_CODE = UnsignedLong.valueOf(0x468C_0000_0003L);
 
-    static SourceRequest of(String linkName, Source remote) {
+    static SourceRequest of(String linkName, Source remote, Address address) {
         Symbol[] capabilities = remote.getCapabilities();
-        Address address = Addresses.parse(
-                requireNonNullElse(remote.getAddress(), ""), Capabilities.has(capabilities, Capabilities.TOPIC));
         boolean isTopic = address.kind().isTopic();
         String selector = "";
         boolean noLocal = false;
         Map<Symbol, Object> applied = new LinkedHashMap<>();
         for (var filter :
                 requireNonNullElse(remote.getFilter(), Map.<Symbol, Object>of()).entrySet()) {
-            if (!(filter.getValue() instanceof DescribedType described)) continue;
+            if (filter.getValue() == null) continue;
+            if (!(filter.getValue() instanceof DescribedType described)) throw unknownFilter(filter.getKey());
             Object type = described.getDescriptor();
             if (SELECTOR.equals(type) || SELECTOR_CODE.equals(type)) selector = selectorOf(described, selector);
-            else if (isTopic && (NO_LOCAL.equals(type) || NO_LOCAL_CODE.equals(type))) noLocal = true;
-            else continue;
+            else if (!NO_LOCAL.equals(type) && !NO_LOCAL_CODE.equals(type)) throw unknownFilter(filter.getKey());
+            else if (isTopic) noLocal = true;
+            else continue; // JMS clients may ask for no-local on a queue, where it has no meaning
             applied.put(filter.getKey(), described);
         }
         boolean durable = isTopic && remote.getDurable() != null && remote.getDurable() != TerminusDurability.NONE;
@@ -61,10 +61,19 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
                 name, durable, shared, noLocal, shared && Capabilities.has(capabilities, Capabilities.GLOBAL));
         boolean isBrowser = !isTopic && Termini.COPY.equals(remote.getDistributionMode());
         return new SourceRequest(
-                new ConsumerRequest.Source(address.kind(), address.name(), selector, true),
+                new ConsumerRequest.Source(
+                        address.kind(), address.name(), ArtemisSelectors.translate(selector, durable), true),
                 terms,
                 isBrowser,
                 Termini.source(remote, address.kind(), terms, isBrowser, applied));
+    }
+
+    /** Leaving a filter out of the attach would conform to the specification, but the common clients do not check that. */
+    private static ProtocolException unknownFilter(Symbol key) {
+        return new ProtocolException(
+                ErrorCode.UNSUPPORTED,
+                "a filter must be a described value of the type " + SELECTOR + " or " + NO_LOCAL
+                        + "; replace or remove the filter '" + key + "'");
     }
 
     private static String selectorOf(DescribedType filter, String earlier) {

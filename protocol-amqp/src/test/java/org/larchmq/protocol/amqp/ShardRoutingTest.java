@@ -28,6 +28,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.junit.jupiter.api.AfterAll;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.administration.Administrator;
@@ -405,6 +408,48 @@ class ShardRoutingTest {
             assertThat(waiting.receiveBody(String.class, SOON)).isEqualTo("failed");
         }
         replies.delete();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"far.bare, far.bare", "keyed.bare, keyed.bare", "far.covered.*, far.covered.eur"})
+    void bareNameFindsATopicOnAnotherShard(String subscribed, String address) throws Exception {
+        JMSContext context = qpid("c", "");
+        JMSConsumer subscriber = context.createConsumer(context.createTopic(subscribed));
+        try (RawClient client = new RawClient(port("b")).open()) {
+            client.send(RawClient.sender(0, null));
+            client.send(client.transfer(0), RawClient.encode(new Properties().setTo(address), new AmqpValue<>("tea")));
+
+            assertThat(subscriber.receiveBody(String.class, SOON)).isEqualTo("tea");
+        }
+    }
+
+    @Test
+    void foreignNameThatExistsOnAnotherShardIsReachable() {
+        try (JMSContext java = new LarchConnectionFactory("tcp://127.0.0.1:" + cluster.port("main")).createContext()) {
+            java.createProducer().send(java.createQueue("far.a::b"), "tea");
+        }
+        JMSContext context = qpid("b", "");
+
+        assertThat(context.createConsumer(context.createQueue("far.a::b")).receiveBody(String.class, SOON))
+                .isEqualTo("tea");
+    }
+
+    @Test
+    @Tag("slow")
+    void bareNameWaitsForItsShardInsteadOfGuessing() throws Exception {
+        try (JMSContext context = factory("c", "").createContext()) {
+            context.createConsumer(context.createTopic("far.awaited"));
+        }
+        try (RawClient client = new RawClient(port("b")).open()) {
+            cluster.stop("c");
+            try {
+                client.send(RawClient.receiver(0, "far.awaited"));
+            } finally {
+                cluster.restart("c");
+            }
+            assertThat(client.expect(Attach.class).getSource().getDistributionMode())
+                    .isEqualTo(Termini.COPY);
+        }
     }
 
     @Test

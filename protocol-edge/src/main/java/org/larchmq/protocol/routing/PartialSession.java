@@ -79,6 +79,11 @@ abstract class PartialSession implements BrokerSession {
     }
 
     @Override
+    public void findDestination(int requestId, DestinationKind kind, String name) {
+        throw unsupported("findDestination");
+    }
+
+    @Override
     public void restoreDestination(int requestId, DestinationKind kind, String name) {
         throw unsupported("restoreDestination");
     }

@@ -103,6 +103,12 @@ public final class RoutingSession extends PartialSession {
         sends.open(kind, name, answerTo(requestId));
     }
 
+    /** The local shard asks the others itself. */
+    @Override
+    public void findDestination(int requestId, DestinationKind kind, String name) {
+        links.local().request((broker, id) -> broker.findDestination(id, kind, name), answerTo(requestId));
+    }
+
     @Override
     public void prepareTopic(int requestId, String name, BrokerSession.TopicUse use) {
         topics.prepare(name, use, answerTo(requestId));

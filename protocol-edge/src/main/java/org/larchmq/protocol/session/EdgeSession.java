@@ -97,6 +97,11 @@ public final class EdgeSession {
         destinations.open(address, done);
     }
 
+    /** Whether the session has a handle, and so the destination existed at its last use. */
+    public boolean isOpen(Address address) {
+        return destinations.find(address) != null;
+    }
+
     /** Closes a destination's handle, which would block its deletion. A later send opens it again. */
     public void release(Address address) {
         destinations.release(address);

@@ -17,21 +17,21 @@ public final class Addresses {
 
     private Addresses() {}
 
-    /** @param isTopic applies to an address without a prefix */
-    public static Address parse(String address, boolean isTopic) {
+    public static NodeName parse(String address) {
         boolean hasPrefix = hasPrefix(address);
         String name = Names.checkName(hasPrefix ? address.substring(TOPIC_PREFIX.length()) : address);
         if (TemporaryNames.shardOf(name) != null && TEMPORARY.matcher(name).matches()) {
-            return new Address(
+            return new NodeName(
                     name.startsWith("temporary-topic")
                             ? DestinationKind.TEMPORARY_TOPIC
                             : DestinationKind.TEMPORARY_QUEUE,
                     name);
         }
-        return (hasPrefix ? address.startsWith(TOPIC_PREFIX) : isTopic) ? Address.topic(name) : Address.queue(name);
+        if (!hasPrefix) return new NodeName(null, name);
+        return new NodeName(address.startsWith(TOPIC_PREFIX) ? DestinationKind.TOPIC : DestinationKind.QUEUE, name);
     }
 
-    /** Returns an address that needs no capability or annotation to be understood. */
+    /** Returns an address that needs no capability or annotation, provided that a queue exists. */
     public static String format(Address address) {
         if (address.kind() == DestinationKind.TOPIC) return TOPIC_PREFIX + address.name();
         return hasPrefix(address.name()) ? QUEUE_PREFIX + address.name() : address.name();

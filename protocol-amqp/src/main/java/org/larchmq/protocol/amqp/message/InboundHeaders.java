@@ -1,5 +1,7 @@
 package org.larchmq.protocol.amqp.message;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
@@ -25,8 +27,10 @@ final class InboundHeaders {
     private ByteBuffer applicationProperties = ABSENT;
     private int priority = MessageBuilder.DEFAULT_PRIORITY;
     private int declaredBodyType = -1;
-    private boolean isToTopic;
-    private boolean isReplyToTopic;
+    private @Nullable Object routingType;
+    private @Nullable DestinationKind destinationKind;
+    private @Nullable DestinationKind replyToKind;
+    private @Nullable String bareReplyTo;
     private @Nullable String to;
 
     InboundHeaders(long nowMillis) {
@@ -75,15 +79,20 @@ final class InboundHeaders {
                     if (type >= 0 && type < JmsMapping.BODY_TYPES.size())
                         declaredBodyType = JmsMapping.BODY_TYPES.get((int) type);
                 }
-                case JmsMapping.DESTINATION_KIND ->
-                    isToTopic = entries.number(key, 0) == DestinationKind.TOPIC.number();
-                case JmsMapping.REPLY_TO_KIND ->
-                    isReplyToTopic = entries.number(key, 0) == DestinationKind.TOPIC.number();
+                case JmsMapping.ROUTING_TYPE -> routingType = entries.scalar();
+                case JmsMapping.DESTINATION_KIND -> destinationKind = permanentKind(entries.number(key, -1));
+                case JmsMapping.REPLY_TO_KIND -> replyToKind = permanentKind(entries.number(key, -1));
                 case JmsMapping.DELIVERY_TIME -> deliverAt(entries.number(key, 0));
                 case JmsMapping.DELIVERY_DELAY -> deliverAt(after(entries.number(key, 0)));
                 default -> entries.raw();
             }
         }
+    }
+
+    /** A temporary destination is recognized by its name. */
+    private static @Nullable DestinationKind permanentKind(long number) {
+        if (number == DestinationKind.QUEUE.number()) return DestinationKind.QUEUE;
+        return number == DestinationKind.TOPIC.number() ? DestinationKind.TOPIC : null;
     }
 
     private void deliverAt(long millis) {
@@ -96,7 +105,7 @@ final class InboundHeaders {
         to = fields.field(String.class, "to");
         builder.type(fields.field(String.class, "subject"));
         String replyTo = fields.field(String.class, "reply-to");
-        if (replyTo != null && !replyTo.isEmpty()) builder.replyTo(Addresses.parse(replyTo, isReplyToTopic));
+        if (replyTo != null && !replyTo.isEmpty()) replyTo(Addresses.parse(replyTo).or(replyToKind));
         builder.correlationId(MessageIds.read(fields, false));
         String contentType = fields.field(String.class, "content-type");
         if (JmsMapping.JAVA_OBJECT.equals(contentType)) declaredBodyType = MessageLayout.BODY_OBJECT;
@@ -109,6 +118,11 @@ final class InboundHeaders {
         int groupSequence = (int) fields.number("group-sequence", 0);
         if (groupSequence != 0) builder.property(JmsMapping.GROUP_SEQUENCE, groupSequence);
         copy(JmsMapping.REPLY_TO_GROUP_ID, fields.field(String.class, "reply-to-group-id"));
+    }
+
+    private void replyTo(NodeName node) {
+        if (node.kind() == null) bareReplyTo = node.name();
+        builder.replyTo(new Address(requireNonNullElse(node.kind(), DestinationKind.QUEUE), node.name()));
     }
 
     private void copy(String property, @Nullable String value) {
@@ -133,8 +147,24 @@ final class InboundHeaders {
     }
 
     @Nullable
-    Address to() {
-        return to == null ? null : Addresses.parse(to, isToTopic);
+    NodeName to(@Nullable DestinationKind ofLink) {
+        if (to == null) return null;
+        NodeName node = Addresses.parse(to).or(ofLink);
+        return node.kind() != null ? node : node.or(routingKind()).or(destinationKind);
+    }
+
+    @Nullable
+    DestinationKind routingKind() {
+        if (routingType == null) return null;
+        if (routingType instanceof Number type && (type.doubleValue() == 0 || type.doubleValue() == 1))
+            return type.intValue() == 0 ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+        throw ProtocolException.malformed(
+                JmsMapping.ROUTING_TYPE + " must be the number 0 for a topic (multicast) or 1 for a queue (anycast)");
+    }
+
+    @Nullable
+    String bareReplyTo() {
+        return bareReplyTo;
     }
 
     MessageBuilder builder() {

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
@@ -184,9 +185,27 @@ public final class InboundMessage {
         return (pending == null ? 0 : pending.array().length) + 16L * metadataBytes + dataSizes.size();
     }
 
-    /** The {@code to} field. */
-    public @Nullable Address to() {
-        return headers.to();
+    /**
+     * The address in the field {@code to}, with the kind that its prefix, the link or an annotation names, in this order.
+     *
+     * @param ofLink what the link's capabilities ask for
+     */
+    public @Nullable NodeName to(@Nullable DestinationKind ofLink) {
+        return headers.to(ofLink);
+    }
+
+    /** What {@code x-opt-routing-type} asks for. */
+    public @Nullable DestinationKind routingKind() {
+        return headers.routingKind();
+    }
+
+    /** The reply-to name if its kind is unknown. Unless it is {@link #replyTo resolved}, it counts as a queue. */
+    public @Nullable String bareReplyTo() {
+        return headers.bareReplyTo();
+    }
+
+    public void replyTo(Address resolved) {
+        headers.builder().replyTo(resolved);
     }
 
     /** Completes the message after the last feed. */

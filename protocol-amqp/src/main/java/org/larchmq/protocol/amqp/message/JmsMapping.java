@@ -11,6 +11,9 @@ final class JmsMapping {
     /** The values of these two are the numbers of {@code DestinationKind}. */
     static final String DESTINATION_KIND = "x-opt-jms-dest", REPLY_TO_KIND = "x-opt-jms-reply-to";
 
+    /** Artemis's annotation: 0 is multicast, and 1 is anycast. */
+    static final String ROUTING_TYPE = "x-opt-routing-type";
+
     static final String DELIVERY_TIME = "x-opt-delivery-time";
     static final String DELIVERY_DELAY = "x-opt-delivery-delay";
     static final String JAVA_OBJECT = "application/x-java-serialized-object";

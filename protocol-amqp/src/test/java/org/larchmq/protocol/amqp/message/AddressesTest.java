@@ -15,12 +15,12 @@ class AddressesTest {
     void recognizesTemporaryDestinationsOfEveryShard(String shard) {
         String end = "0f".repeat(16) + "-" + TemporaryNames.suffix(shard, UUID.randomUUID());
 
-        assertThat(Addresses.parse("temporary-queue-" + end, false).kind()).isEqualTo(DestinationKind.TEMPORARY_QUEUE);
-        assertThat(Addresses.parse("temporary-topic-" + end, false).kind()).isEqualTo(DestinationKind.TEMPORARY_TOPIC);
+        assertThat(Addresses.parse("temporary-queue-" + end).kind()).isEqualTo(DestinationKind.TEMPORARY_QUEUE);
+        assertThat(Addresses.parse("temporary-topic-" + end).kind()).isEqualTo(DestinationKind.TEMPORARY_TOPIC);
     }
 
     @Test
-    void aSimilarNameIsAnOrdinaryQueue() {
-        assertThat(Addresses.parse("temporary-queue-orders", false).kind()).isEqualTo(DestinationKind.QUEUE);
+    void aSimilarNameIsABareName() {
+        assertThat(Addresses.parse("temporary-queue-orders").kind()).isNull();
     }
 }

@@ -1,0 +1,171 @@
+package org.larchmq.protocol.amqp;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.Answer.Presence;
+import org.larchmq.message.DestinationKind;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.Trail;
+import org.larchmq.message.Wildcards;
+import org.larchmq.protocol.amqp.message.NodeName;
+import org.larchmq.protocol.connection.EdgeConnection;
+import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.session.EdgeSession;
+
+/**
+ * Decides which destination an address means: the existing queue, else the existing topic, else a new destination, unless the
+ * name has another broker's syntax.
+ *
+ * <p>A callback may run within the call. Otherwise the connection is not read until it has run, so later frames keep their order.
+ */
+@NullMarked
+final class AddressResolver {
+    private static final int MAX_REMEMBERED = 1024;
+    private static final int MAX_QUOTED_CHARS = 100;
+    private static final long REPLY_TO_MILLIS = 10_000;
+
+    /** Like other requests, a lookup waits about 15 s for a shard's election. */
+    private static final long MAX_WAIT_MILLIS = 15_000;
+
+    private static final long RETRY_MILLIS = 200;
+
+    enum Use {
+        SEND,
+        RECEIVE,
+        /** A source with the capability {@code shared}, which only a topic can have. */
+        SHARE,
+        /** A reply-to address is only passed on, so it is never refused and waits for no election. */
+        REPLY
+    }
+
+    private final EdgeConnection connection;
+    private final EdgeSession session;
+
+    /** Valid while the session has the destination open, which is until it is deleted or its link ends. */
+    private final Map<NodeName, Address> recipients = new HashMap<>(0);
+
+    private final Map<String, Address> replyAddresses = new HashMap<>(0);
+    private long replyAddressesSinceMillis;
+
+    AddressResolver(EdgeConnection connection, EdgeSession session) {
+        this.connection = connection;
+        this.session = session;
+    }
+
+    /** Resolves the address of a terminus. */
+    void resolve(NodeName node, Use use, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {
+        DestinationKind kind = node.kind();
+        String problem = use == Use.REPLY || (kind != null && kind.isTemporary())
+                ? null
+                : ForeignAddresses.problemOf(node.name(), use != Use.SEND && kind != DestinationKind.QUEUE);
+        if (kind != null && problem == null) resolved.accept(new Address(kind, node.name()));
+        else new Lookup(node, use, problem, resolved, refused).start();
+    }
+
+    /** Resolves the address that a message names. */
+    void resolveRecipient(NodeName to, Consumer<Address> resolved, Consumer<Answer.Refused> refused) {
+        Address known = recipients.get(to);
+        if (known != null && session.isOpen(known)) {
+            resolved.accept(known);
+            return;
+        }
+        resolve(
+                to,
+                Use.SEND,
+                address -> {
+                    if (recipients.size() >= MAX_REMEMBERED) recipients.clear();
+                    recipients.put(to, address);
+                    resolved.accept(address);
+                },
+                refused);
+    }
+
+    /** Resolves a bare reply-to name, since a JMS receiver needs to know its kind. */
+    void resolveReplyTo(String name, Consumer<Address> resolved) {
+        long now = session.timeMillis();
+        if (Math.abs(now - replyAddressesSinceMillis) > REPLY_TO_MILLIS || replyAddresses.size() >= MAX_REMEMBERED) {
+            replyAddresses.clear();
+            replyAddressesSinceMillis = now;
+        }
+        Address known = replyAddresses.get(name);
+        if (known != null) {
+            resolved.accept(known);
+            return;
+        }
+        Consumer<Address> remember = address -> {
+            replyAddresses.put(name, address);
+            resolved.accept(address);
+        };
+        resolve(new NodeName(null, name), Use.REPLY, remember, unavailable -> remember.accept(Address.queue(name)));
+    }
+
+    private final class Lookup {
+        private final NodeName node;
+        private final Use use;
+        private final @Nullable String problem;
+        private final Consumer<Address> resolved;
+        private final Consumer<Answer.Refused> refused;
+        private final long startMillis = session.timeMillis();
+
+        Lookup(
+                NodeName node,
+                Use use,
+                @Nullable String problem,
+                Consumer<Address> resolved,
+                Consumer<Answer.Refused> refused) {
+            this.node = node;
+            this.use = use;
+            this.problem = problem;
+            this.resolved = resolved;
+            this.refused = refused;
+        }
+
+        void start() {
+            connection.pauseReads();
+            find(node.kind() == DestinationKind.TOPIC ? DestinationKind.TOPIC : DestinationKind.QUEUE);
+        }
+
+        private void find(DestinationKind kind) {
+            session.request((broker, id) -> broker.findDestination(id, kind, node.name()), answer -> {
+                if (answer == Presence.ABSENT && node.kind() == null && kind == DestinationKind.QUEUE) {
+                    find(DestinationKind.TOPIC);
+                } else if (isWorthRetrying(answer)) {
+                    connection.schedule(() -> find(kind), RETRY_MILLIS);
+                } else {
+                    finish(kind, answer);
+                    connection.resumeReads();
+                }
+            });
+        }
+
+        private boolean isWorthRetrying(Answer answer) {
+            return answer instanceof Answer.Refused refusal
+                    && refusal.code() == ErrorCode.SHARD_UNAVAILABLE
+                    && use != Use.REPLY
+                    && session.timeMillis() - startMillis < MAX_WAIT_MILLIS;
+        }
+
+        private void finish(DestinationKind kind, Answer answer) {
+            String name = node.name();
+            if (answer instanceof Answer.Refused refusal) {
+                refused.accept(refusal);
+            } else if (answer == Presence.EXISTS) {
+                resolved.accept(new Address(kind, name));
+            } else if (problem != null) {
+                refused.accept(new Answer.Refused(
+                        ErrorCode.INVALID_DESTINATION,
+                        "'" + Trail.cut(name, MAX_QUOTED_CHARS) + "' " + problem
+                                + ". To use it as an ordinary name, run `larchmq destination create` first"));
+            } else {
+                boolean isTopic = answer == Presence.SUBSCRIBED
+                        || use == Use.SHARE
+                        || (use == Use.RECEIVE && Wildcards.isPattern(name));
+                resolved.accept(isTopic ? Address.topic(name) : Address.queue(name));
+            }
+        }
+    }
+}

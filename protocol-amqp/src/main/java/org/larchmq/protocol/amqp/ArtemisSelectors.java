@@ -1,0 +1,47 @@
+package org.larchmq.protocol.amqp;
+
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.DeliveryProperties;
+import org.larchmq.message.ErrorCode;
+import org.larchmq.message.ProtocolException;
+
+/** Translates or refuses the identifiers that Artemis adds to selectors, which would otherwise be absent properties. */
+@NullMarked
+final class ArtemisSelectors {
+    /** A string literal or an identifier. An escaped quote reads as two adjacent literals. */
+    private static final Pattern TOKEN = Pattern.compile("'[^']*+'?|\\p{javaJavaIdentifierPart}++");
+
+    private static final Map<String, String> EQUIVALENTS =
+            Map.of("AMQPriority", "JMSPriority", "AMQTimestamp", "JMSTimestamp", "AMQGroupID", "JMSXGroupID");
+    private static final Map<String, String> REMEDIES = Map.of(
+            "AMQDurable", "use JMSDeliveryMode, which is 'PERSISTENT' or 'NON_PERSISTENT'",
+            "AMQUserID", "use JMSMessageID, where a string id without 'ID:' reads 'ID:AMQP_NO_PREFIX:' and the id",
+            "AMQAddress", "in a wildcard subscription, use " + DeliveryProperties.ORIGIN,
+            "AMQExpiration", "send the expiration as an application property",
+            "AMQSize", "send the size as an application property");
+
+    private ArtemisSelectors() {}
+
+    /**
+     * @param isDurable nothing is translated then: release 0.3 stored such selectors as they were written, and a different text
+     *     would replace the subscription and delete its backlog
+     * @throws ProtocolException INVALID_SELECTOR
+     */
+    static String translate(String selector, boolean isDurable) {
+        return TOKEN.matcher(selector).replaceAll(match -> {
+            String token = match.group();
+            String equivalent = EQUIVALENTS.get(token);
+            if (REMEDIES.containsKey(token)) throw refusal(token, "; " + REMEDIES.get(token));
+            if (equivalent != null && isDurable) throw refusal(token, " in a durable subscription; use " + equivalent);
+            return Matcher.quoteReplacement(equivalent != null ? equivalent : token);
+        });
+    }
+
+    private static ProtocolException refusal(String identifier, String rest) {
+        return new ProtocolException(
+                ErrorCode.INVALID_SELECTOR, "Artemis's selector identifier " + identifier + " is not supported" + rest);
+    }
+}
