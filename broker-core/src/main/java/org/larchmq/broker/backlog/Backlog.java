@@ -8,6 +8,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.SubscriptionSweep;
 import org.larchmq.broker.journal.LargeBody;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Cursor;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.Lane;
@@ -32,12 +33,16 @@ public final class Backlog {
     private static final int MESSAGES_PER_MEASUREMENT = 256;
     private static final long MEASUREMENT_NANOS = 100_000_000;
 
+    /** Credit assumes messages of at least this size, because a producer's next message may be larger than its last. */
+    private static final long MIN_CREDITED_BYTES = 64 << 10;
+
     private final Backlogs room;
     private final Foundation shard;
     private final Dispatcher dispatcher;
     private final Destination destination;
     private final BacklogLimits limits;
     private final List<LaneMeter> meters = new ArrayList<>(2);
+    private final PromisedCredit promised;
     private int meteredPriorities;
     /** When the lanes were last looked at; a new lane was empty then. */
     private long observedMillis;
@@ -62,16 +67,22 @@ public final class Backlog {
     private long unconfirmedMessages;
     private long unconfirmedBytes;
 
+    /** When a sender last found the backlog below its limits; valid if {@link #hasHadSpace}. */
+    private long spaceSeenNanos;
+
+    private boolean hasHadSpace;
+
     Backlog(Backlogs room, Foundation shard, Dispatcher dispatcher, Destination destination, BacklogLimits limits) {
         this.dispatcher = dispatcher;
         this.room = room;
         this.shard = shard;
         this.destination = destination;
         this.limits = limits;
+        this.promised = new PromisedCredit(shard.clock().nanoTime());
         observeLanes();
     }
 
-    Destination destination() {
+    public Destination destination() {
         return destination;
     }
 
@@ -85,19 +96,78 @@ public final class Backlog {
             room.tendSoon(this);
             return 0;
         }
-        boolean isDue = --untilMeasurement < 0 || shard.clock().nanoTime() - measuredNanos >= MEASUREMENT_NANOS;
+        long now = shard.clock().nanoTime();
+        boolean isDue = --untilMeasurement < 0 || now - measuredNanos >= MEASUREMENT_NANOS;
         if (isDue || (fill() >= NEAR && !confirm())) measure(message, publisher);
         double fill = fill();
         if (fill >= 1) return FULL;
+        sawSpace(now);
+        add(message);
+        return fill < NEAR ? 0 : 1 + (int) ((fill - NEAR) / (1 - NEAR) * MAX_PAUSE_MILLIS);
+    }
+
+    private void add(MessageRef message) {
         long size = sizeOf(message);
         messages++;
         bytes += size;
         unconfirmedMessages++;
         unconfirmedBytes += size;
-        return fill < NEAR ? 0 : 1 + (int) ((fill - NEAR) / (1 - NEAR) * MAX_PAUSE_MILLIS);
     }
 
-    private static long sizeOf(MessageRef message) {
+    private void sawSpace(long nowNanos) {
+        spaceSeenNanos = nowNanos;
+        hasHadSpace = true;
+    }
+
+    // ---- producers with credit
+
+    /** Whether senders are ever stopped; the alternative is to drop the oldest messages. */
+    public boolean stopsSenders() {
+        return !limits.dropsOldest();
+    }
+
+    /**
+     * Returns a producer's share of the free space in messages, or {@link #FULL}. The share is half of what is not promised yet, so
+     * it can be 0. The next message is unknown, so every subscription counts, whatever its selector.
+     *
+     * @param messageBytes the size of the producer's recent messages; 0 if it has sent none
+     */
+    public long share(CreditRequest request, long messageBytes) {
+        long now = shard.clock().nanoTime();
+        long reserved = Math.max(promised.messages(now), request.unused());
+        if (untilMeasurement <= 0 || now - measuredNanos >= MEASUREMENT_NANOS || !confirm()) measure(null, "");
+        if (fill() >= 1) {
+            // senders that ask more often would otherwise take every free slot
+            boolean wasPassed = hasHadSpace && now - spaceSeenNanos < request.waitedMillis() * 1_000_000L;
+            return wasPassed ? 0 : FULL;
+        }
+        sawSpace(now);
+        long free = limits.messages() - messages;
+        if (limits.hasBytes()) {
+            long fitting = (limits.bytes() - bytes) / Math.max(messageBytes, MIN_CREDITED_BYTES);
+            free = Math.min(free, messageBytes == 0 ? 0 : fitting);
+        }
+        return Math.max(0, free - reserved - (free - reserved) / 2);
+    }
+
+    /** Notes credit that was granted after a call of {@link #share}. */
+    public void promise(int messages) {
+        promised.add(messages);
+    }
+
+    /** Like {@link #admit}, for a message that was sent within credit: it is taken even beyond the limits. */
+    public void admitCredited(MessageRef message) {
+        if (limits.dropsOldest()) {
+            room.tendSoon(this);
+            return;
+        }
+        promised.useOne();
+        untilMeasurement--;
+        add(message);
+    }
+
+    /** The size that counts towards {@code limit.bytes}. */
+    public static long sizeOf(MessageRef message) {
         return (long) message.size() + (message.isLarge() ? LargeBody.bodyBytes(message.buffer(), message.at()) : 0);
     }
 
@@ -112,12 +182,17 @@ public final class Backlog {
 
     /** Says why {@link #admit} has refused a message. */
     public String whyFull() {
+        return describeLimit()
+                + "; send again when consumers have caught up, or raise the limit with `larchmq destination set`";
+    }
+
+    /** Names the limit that was last found reached. */
+    public String describeLimit() {
         String reached;
         if (messages >= limits.messages()) reached = limits.messages() + " messages (limit.messages)";
         else if (bytes >= limits.bytes()) reached = Units.size(limits.bytes()) + " (limit.bytes)";
         else reached = Units.duration(limits.ageMillis()) + " for its oldest message (limit.age)";
-        return (destination.isTopic() ? "a subscription of " : "") + destination + " is at its limit of " + reached
-                + "; send again when consumers have caught up, or raise the limit with `larchmq destination set`";
+        return (destination.isTopic() ? "a subscription of " : "") + destination + " is at its limit of " + reached;
     }
 
     private double fill() {
@@ -191,6 +266,7 @@ public final class Backlog {
     /**
      * Sets each figure to the highest of the subscriptions that a message may go to.
      *
+     * @param message null for any message
      * @return the subscriptions that have those figures; none if the figures depend on the message
      */
     private List<Subscription> measureSubscriptions(MessageRef message, String publisher) {
@@ -216,6 +292,7 @@ public final class Backlog {
                 if (limits.hasAge()) itsAgeMillis = Math.max(itsAgeMillis, meter.ageMillis(subscription, nowMillis));
             }
             if (sweep != null
+                    && message != null
                     && fill(itsMessages, itsBytes, itsAgeMillis) >= NEAR
                     && !sweep.maySelect(message, publisher)) {
                 untilMeasurement = 0; // it may select the next message

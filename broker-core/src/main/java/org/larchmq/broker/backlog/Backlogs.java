@@ -50,7 +50,8 @@ public final class Backlogs {
         this.nextWarningNanos = shard.clock().nanoTime();
     }
 
-    private boolean hasLimits() {
+    /** Whether a limit is set for any destination. */
+    public boolean hasLimits() {
         if (settingsSeen == shard.state().settings().changes()) return hasLimits;
         settingsSeen = shard.state().settings().changes();
         hasLimits = policy.isSet(DestinationSettings.LIMIT_MESSAGES)

@@ -4,6 +4,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.commit.OwedWork;
 import org.larchmq.broker.delivery.Dispatcher;
 import org.larchmq.broker.delivery.Redeliveries;
+import org.larchmq.broker.delivery.ReleasePacing;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.topology.SessionDestinations;
@@ -16,6 +17,7 @@ public final class Consumers {
     final Topology topology;
     final Dispatcher dispatcher;
     final Redeliveries redeliveries;
+    final ReleasePacing releases;
     final OwedWork owed;
     private final SelectorTexts selectorTexts = new SelectorTexts();
 
@@ -31,6 +33,7 @@ public final class Consumers {
         this.topology = topology;
         this.dispatcher = dispatcher;
         this.redeliveries = redeliveries;
+        this.releases = new ReleasePacing(dispatcher, redeliveries);
         this.owed = owed;
     }
 

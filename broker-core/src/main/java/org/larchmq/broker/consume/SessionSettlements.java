@@ -64,6 +64,10 @@ public final class SessionSettlements {
                     room.redeliveries.giveBackFlagged(consumer, deliveries.from(range), deliveries.count(range));
                     continue;
                 }
+                if (how == GivenBack.RELEASED) {
+                    given += room.releases.release(consumer, deliveries.from(range), deliveries.count(range));
+                    continue;
+                }
                 if (withFollowers) followers.addKeysOf(deliveries.from(range), deliveries.count(range));
                 given += room.redeliveries.giveBack(consumer, deliveries.from(range), deliveries.count(range), seen);
             }

@@ -44,6 +44,7 @@ public final class Consumer implements Taker {
     private long leftAloneUntilMillis = Long.MIN_VALUE;
     private long lastHanded;
     private boolean hasReclaimed;
+    private long loneRelease = ReleasePacing.NO_RELEASE;
     private final List<Runnable> afterRecall = new ArrayList<>(0);
 
     /**
@@ -165,6 +166,15 @@ public final class Consumer implements Taker {
 
     Identity identity() {
         return identity;
+    }
+
+    /** The place of its first delivery, if that is the only one it has released; see {@link ReleasePacing}. */
+    long loneRelease() {
+        return loneRelease;
+    }
+
+    void loneRelease(long place) {
+        loneRelease = place;
     }
 
     void leavesThrough(LeavingConsumers line) {

@@ -35,6 +35,7 @@ public final class Feed {
     private final SelectiveScan scan;
     private final ReturnNotes returns;
     private final Recalls recalls;
+    private final Object identity = new Object();
     /** Null when the subscription takes every message. */
     private SubscriptionSweep sweep;
 
@@ -64,6 +65,11 @@ public final class Feed {
 
     public Subscription subscription() {
         return subscription;
+    }
+
+    /** Tells feeds apart without keeping them in memory. */
+    Object identity() {
+        return identity;
     }
 
     Earnings.Account earned() {

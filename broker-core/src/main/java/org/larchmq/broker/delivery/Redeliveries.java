@@ -414,7 +414,8 @@ public final class Redeliveries {
         from.count(Traffic.Event.DEAD_LETTERED, 1);
     }
 
-    private void letGo(Consumer consumer, long sequence, long readyAtMillis) {
+    /** Requeues a delivery without an attempt. @param readyAtMillis by the monotonic clock; 0 for now */
+    void letGo(Consumer consumer, long sequence, long readyAtMillis) {
         HeldMessages held = consumer.held();
         int priority = held.priority(sequence);
         long offset = held.queueOffset(sequence);

@@ -17,6 +17,7 @@ import org.larchmq.broker.session.BranchStart;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
@@ -105,6 +106,12 @@ public final class OpenSession implements BrokerSession {
     public void reserveProducers(int count) {
         begin();
         destinations.guard().reserve(OpenObject.PRODUCER, count);
+    }
+
+    @Override
+    public void requestCredit(int requestId, int destination, CreditRequest request) {
+        begin();
+        destinations.requestCredit(requestId, destination, request);
     }
 
     @Override

@@ -67,6 +67,14 @@ final class Account {
         return perSecond == 0 ? 0 : amount * SECOND_NANOS / perSecond;
     }
 
+    /** Returns how many messages of a size the user can send now without getting ahead of the rates. */
+    long affordable(long messageBytes) {
+        int bytes = (int) Math.min(messageBytes, Integer.MAX_VALUE);
+        long costNanos =
+                Math.max(costNanos(1, UserLimit.MESSAGES_PER_SECOND), costNanos(bytes, UserLimit.BYTES_PER_SECOND));
+        return Math.min(clock.nanoTime() - paidAtNanos, SECOND_NANOS) / Math.max(1, costNanos);
+    }
+
     /** Returns how far the user is ahead of the rates; 0 or less when not at all. */
     long aheadMillis() {
         return TimeUnit.NANOSECONDS.toMillis(paidAtNanos - clock.nanoTime());

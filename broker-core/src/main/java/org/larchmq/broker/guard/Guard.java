@@ -21,6 +21,7 @@ import org.larchmq.message.ProtocolException;
 public final class Guard {
     final Foundation shard;
     final Backlogs backlogs;
+    final CreditPolicy credit;
     final SendingSessions sendingSessions;
     final ObjectMemory objects = new ObjectMemory(Runtime.getRuntime().maxMemory());
     private final Access access;
@@ -30,6 +31,7 @@ public final class Guard {
         this.shard = shard;
         this.access = access;
         this.backlogs = backlogs;
+        this.credit = new CreditPolicy(shard);
         sendingSessions = access.sendingSessions();
         sendingSessions.clear();
     }

@@ -12,6 +12,7 @@ import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.journal.SettingEntry;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.PatternIndex;
 import org.larchmq.broker.state.RunTimeSettings;
@@ -215,6 +216,13 @@ public final class SessionGuard {
         return new SendPermit(destination, isOwn);
     }
 
+    /** The first credit of a producer whose destination is not known yet: one message, unless no limit could apply. */
+    public Answer.Granted grantForAnyDestination() {
+        boolean isLimited =
+                room.backlogs.hasLimits() || account.hasRate() || shard.log().spacePressure() > 0;
+        return isLimited ? new Answer.Granted(1) : Answer.Granted.UNLIMITED;
+    }
+
     /**
      * Says why the body of a large message is not worth storing; null when it is. Its destination is named only after it.
      *
@@ -231,15 +239,21 @@ public final class SessionGuard {
                         + " `larchmq permission grant ROLE send PATTERN`");
     }
 
-    /** Counts what the session sends against its user's rates, and pauses it when it is ahead of them. */
+    /**
+     * Counts what the session sends against its user's rates, and pauses it when it is ahead of them. A session with credit is
+     * paced by that, and is paused only when large messages or earlier credit have taken it far ahead.
+     */
     public void charge(int messages, int bytes) {
         if (!account.hasRate()) return;
         account.charge(messages, bytes);
-        pause(Math.min(account.aheadMillis(), messages > 0 ? MAX_MESSAGE_PAUSE_MILLIS : MAX_PAUSE_MILLIS));
+        long toleratedMillis = client.usesCredit() ? MAX_AHEAD_MILLIS - MAX_MESSAGE_PAUSE_MILLIS : 0;
+        long excessMillis = account.aheadMillis() - toleratedMillis;
+        pause(Math.min(excessMillis, messages > 0 ? MAX_MESSAGE_PAUSE_MILLIS : MAX_PAUSE_MILLIS));
     }
 
     /** Null when the user is within its rates. The request that has caused a pause is taken whole, so that a large transaction is possible at any rate. */
     public Answer.Refused whyTooFast() {
+        if (client.usesCredit()) return null;
         if (isPaused || !account.hasRate() || account.aheadMillis() <= MAX_AHEAD_MILLIS) return null;
         return overLimit(
                 account.rates(),
@@ -275,6 +289,7 @@ public final class SessionGuard {
         private List<Backlog> backlogs = List.of(); // of the destination and its matching patterns, if they have limits
         private long mostSessions; // 0 without a limit
         private boolean isFree;
+        private long recentBytes; // follows a larger message at once, and smaller ones slowly
 
         private SendPermit(Destination destination, boolean isOwn) {
             this.destination = destination;
@@ -287,9 +302,21 @@ public final class SessionGuard {
 
         /** Applies the permissions and limits to a message. Returns why it is refused; null when it is taken. */
         public Answer.Refused admit(MessageRef message) {
+            renewIfOutdated();
+            return isFree ? null : check(message);
+        }
+
+        /** Grants credit. A session without the permission gets it too, so that its send is refused with the reason. */
+        public Answer.Granted grant(CreditRequest request) {
+            renewIfOutdated();
+            if (!isAllowed) return new Answer.Granted(1);
+            return room.credit.grant(
+                    new CreditPolicy.Producer(client, account, destination, backlogs, recentBytes), request);
+        }
+
+        private void renewIfOutdated() {
             if (rulesSeen != access.rules() || settingsSeen != settings.changes() || patternsSeen != patterns.version())
                 renew();
-            return isFree ? null : check(message);
         }
 
         private void renew() {
@@ -310,6 +337,12 @@ public final class SessionGuard {
             }
             if (mostSessions > 0 && !room.sendingSessions.admits(client.caller(), message.producerId(), mostSessions))
                 return atLimit(UserLimit.SESSIONS);
+            if (client.usesCredit()) {
+                recentBytes = Math.max(Backlog.sizeOf(message), recentBytes - recentBytes / 8);
+                for (int i = 0; i < backlogs.size(); i++) backlogs.get(i).admitCredited(message);
+                charge(1, message.size());
+                return null;
+            }
             Answer.Refused tooFast =
                     message.isLarge() ? null : whyTooFast(); // a large one was asked about when it began
             if (tooFast != null) return tooFast;

@@ -204,6 +204,11 @@ public final class SessionRoutes {
             target.numbersByVersion.values().forEach(handles::remove);
     }
 
+    /** For a handle without a destination: whether that is on another shard now, rather than deleted. */
+    public boolean hasMoved(int number) {
+        return follows && (number == STALE || find(number) != null);
+    }
+
     // ---- sending
 
     /** Returns the id of a handle's destination, even if the handle is stale. */

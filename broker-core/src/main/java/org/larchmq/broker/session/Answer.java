@@ -63,6 +63,14 @@ public sealed interface Answer {
         }
     }
 
+    /** A producer may send so many more messages; see {@link BrokerSession#requestCredit}. */
+    record Granted(int messages) implements Answer {
+        public static final Granted NOTHING = new Granted(0);
+
+        /** No limit applies at present. */
+        public static final Granted UNLIMITED = new Granted(Integer.MAX_VALUE);
+    }
+
     /** A non-durable subscriber that asked for a token is open. It presents the token when it subscribes again after a failover. */
     record Subscribed(Fact fact, String resumeToken) implements Answer {}
 

@@ -20,6 +20,9 @@ public interface BrokerSession {
     /** In place of a position: the message was not sent before. */
     long NOT_SENT_BEFORE = -1;
 
+    /** In place of a destination: asks whether any limit could apply to a producer that has not named one yet. */
+    int ANY_DESTINATION = -1;
+
     /** Each part of the body of a large message but the last has at least so many bytes. */
     int SMALLEST_PART_BYTES = 16 << 10;
 
@@ -36,6 +39,14 @@ public interface BrokerSession {
 
     /** Reserves memory for so many producers at once, which the protocol keeps. Throws LIMIT_REACHED without it. */
     void reserveProducers(int count);
+
+    /**
+     * Asks how many more messages a producer may send to a destination, and answers {@link Answer.Granted} at once. For sessions
+     * that {@link Client#usesCredit}. A producer that gets none asks again later.
+     *
+     * @param destination may be {@link #ANY_DESTINATION}
+     */
+    void requestCredit(int requestId, int destination, CreditRequest request);
 
     /** Sends a message, whose layout was checked. */
     void send(long sendSequence, int destination, MessageRef message);
@@ -90,7 +101,9 @@ public interface BrokerSession {
          */
         SEEN_WITH_FOLLOWERS,
         /** The answer to {@link SessionOutput#recall}, with one group; without ranges when nothing unseen was left. */
-        RECALLED
+        RECALLED,
+        /** Like {@link #UNSEEN}, but the application may have turned it down: repeated releases delay the message. */
+        RELEASED
     }
 
     /** The application is about to be handed a delivery. */

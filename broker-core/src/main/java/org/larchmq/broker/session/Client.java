@@ -21,6 +21,7 @@ public final class Client {
     private String product = "";
     private String protocol = NATIVE_PROTOCOL;
     private long sent;
+    private boolean usesCredit;
 
     /**
      * @param number        increasing, since the broker was started
@@ -64,6 +65,18 @@ public final class Client {
 
     public void protocol(String name) {
         protocol = name;
+    }
+
+    /**
+     * Whether its protocol lets producers send only within the credit that {@link BrokerSession#requestCredit} has granted. Its
+     * messages are then not refused for a destination's limits or the user's rates.
+     */
+    public boolean usesCredit() {
+        return usesCredit;
+    }
+
+    public void useCredit() {
+        usesCredit = true;
     }
 
     /** Gives the client an id. To be called once at most, after the id was taken in {@link ClientIds}. */

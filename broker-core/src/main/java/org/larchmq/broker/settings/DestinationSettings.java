@@ -129,8 +129,9 @@ public final class DestinationSettings {
     public static final DestinationSetting<WhenFull> WHEN_FULL = add(new DestinationSetting<>(
             "limit.whenFull",
             "refuse",
-            "refuse: producers are throttled near a limit (backpressure) and refused at it; drop-oldest:"
-                    + " a topic subscription discards its oldest messages instead. Queues always refuse.",
+            "refuse: producers are throttled near a limit (backpressure) and refused at it, or over AMQP get no"
+                    + " more credit; drop-oldest: a topic subscription discards its oldest messages instead. Queues"
+                    + " always refuse.",
             text -> choice(text, "refuse", WhenFull.REFUSE, "drop-oldest", WhenFull.DROP_OLDEST),
             value -> value == WhenFull.REFUSE ? "refuse" : "drop-oldest"));
 

@@ -14,8 +14,10 @@ import org.larchmq.broker.guard.OpenObject;
 import org.larchmq.broker.guard.SessionGuard;
 import org.larchmq.broker.ownership.SessionRoutes;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.BrokerSession.TopicUse;
 import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.state.Destination;
 import org.larchmq.broker.state.ShardState;
 import org.larchmq.broker.state.Subscription;
@@ -163,6 +165,17 @@ public final class SessionDestinations {
     }
 
     // ---- requests
+
+    /** See {@link BrokerSession#requestCredit}. */
+    public void requestCredit(int requestId, int number, CreditRequest request) {
+        int id = routes.destinationId(number);
+        if (number == BrokerSession.ANY_DESTINATION) client.output().answered(requestId, guard.grantForAnyDestination());
+        else if (find(id) != null) client.output().answered(requestId, lastPermit.grant(request));
+        else if (routes.hasMoved(number))
+            refuse(requestId, ErrorCode.STALE_ROUTE, "the destination is not on this shard");
+        else refuse(requestId, ErrorCode.INVALID_DESTINATION, whyNotFound(id));
+        cycle.schedule();
+    }
 
     public void open(int requestId, DestinationKind kind, String name, long routeVersion) {
         answerWith(requestId, () -> {

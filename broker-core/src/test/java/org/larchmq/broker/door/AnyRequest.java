@@ -14,6 +14,7 @@ import org.larchmq.broker.session.ConsumerRequest.Credit;
 import org.larchmq.broker.session.ConsumerRequest.Handling;
 import org.larchmq.broker.session.ConsumerRequest.Source;
 import org.larchmq.broker.session.ConsumerRequest.Terms;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.HalfRequest.Knowledge;
@@ -73,6 +74,7 @@ final class AnyRequest {
 
     private enum Verb {
         SEND,
+        REQUEST_CREDIT,
         SEND_AGAIN,
         STAGE,
         PART,
@@ -138,6 +140,10 @@ final class AnyRequest {
     void run() {
         switch (verb) {
             case SEND -> session.send(number(), small(), message());
+            case REQUEST_CREDIT -> {
+                if (random.nextInt(8) == 0) session.client().useCredit();
+                session.requestCredit(request(), small(), new CreditRequest((int) number(), small(), (int) number()));
+            }
             case SEND_AGAIN -> session.sendAgain(number(), number(), small(), message());
             case STAGE -> session.stage(number(), 1 + small(), small(), message());
             case PART -> session.part(one(new Integer[] {0, 0, 20_000, 5}), ByteBuffer.allocate(20_000), 0, 20_000);

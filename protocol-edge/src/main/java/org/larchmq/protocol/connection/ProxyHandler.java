@@ -98,7 +98,8 @@ final class ProxyHandler implements ProtocolHandler {
         open = new Open(session, output);
         session.client().protocol(in.getString());
         session.client().product(in.getString());
-        output.begin(Event.WELCOME);
+        if (in.remaining() > 0 && ProxyCodec.flag(in)) session.client().useCredit();
+        output.begin(Event.WELCOME).putByte(ProxyFrames.REVISION);
         session.followRoutes();
         connection.schedule(() -> heartbeat(output), ProxyFrames.HEARTBEAT_MILLIS);
     }

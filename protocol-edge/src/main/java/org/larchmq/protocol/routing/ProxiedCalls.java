@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.DestinationKind;
@@ -36,6 +37,9 @@ public final class ProxiedCalls {
             case DELETE_DESTINATION -> session.deleteDestination(in.getInt(), in.getInt());
             case PREPARE_TOPIC ->
                 session.prepareTopic(in.getInt(), in.getString(), constant(in, BrokerSession.TopicUse.class));
+            case REQUEST_CREDIT ->
+                session.requestCredit(
+                        in.getInt(), in.getInt(), new CreditRequest(in.getInt(), in.getInt(), in.getInt()));
             case SEND -> session.send(in.getLong(), in.getInt(), message(in));
             case STAGE -> session.stage(in.getLong(), in.getLong(), in.getInt(), message(in));
             case PART -> part(session, in.getInt(), ProxyCodec.bytes(in));

@@ -291,6 +291,8 @@ public final class ProxyCodec {
         } else if (answer instanceof Answer.PreparedParts prepared) {
             out.putByte(5).putInt(prepared.parts().size());
             prepared.parts().forEach(part -> out.putByte(part.code()));
+        } else if (answer instanceof Answer.Granted granted) {
+            out.putByte(6).putInt(granted.messages());
         } else {
             put(out.putByte(0), ErrorCode.INTERNAL, "cannot proxy " + answer);
         }
@@ -304,6 +306,7 @@ public final class ProxyCodec {
             case 3 -> new Answer.Report(in.getString(), flag(in));
             case 4 -> new Answer.SubscriptionFound(source(in), terms(in));
             case 5 -> new Answer.PreparedParts(Set.copyOf(list(in, Part::decode)));
+            case 6 -> new Answer.Granted(in.getInt());
             default -> throw unknown("answer");
         };
     }

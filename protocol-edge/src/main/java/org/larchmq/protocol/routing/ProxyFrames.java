@@ -15,6 +15,12 @@ public final class ProxyFrames {
     /** "LMQPROX", and version 1. */
     public static final long MAGIC = 0x4C4D5150524F58_01L;
 
+    /**
+     * Ends WELCOME; release 0.3 omits it. From 1, a shard knows REQUEST_CREDIT, the flag for credit at the end of HELLO, and {@link
+     * org.larchmq.broker.session.BrokerSession.GivenBack#RELEASED}.
+     */
+    public static final int REVISION = 1;
+
     public static final int MAX_FRAME_BYTES = Protocol.MAX_FRAME_BYTES + (64 << 10);
 
     /** Deliveries that a shard sends before the proxy has passed them on. */
@@ -62,7 +68,8 @@ public final class ProxyFrames {
         CROSS_SHARD,
         HALF,
         RESCHEDULE,
-        LEAVE
+        LEAVE,
+        REQUEST_CREDIT
     }
 
     /** From the shard. The ordinals are the frame types: add at the end. */

@@ -5,14 +5,17 @@ import static org.larchmq.protocol.routing.ProxyCodec.put;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.CrossShardRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Messages;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest;
+import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ByteWriter;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.MessageRef;
@@ -22,9 +25,11 @@ import org.larchmq.protocol.routing.ProxyFrames.Call;
 @NullMarked
 final class RemoteSession extends PartialSession {
     private final ShardConnection connection;
+    private final SessionOutput output;
 
-    RemoteSession(ShardConnection connection) {
+    RemoteSession(ShardConnection connection, SessionOutput output) {
         this.connection = connection;
+        this.output = output;
     }
 
     @Override
@@ -52,6 +57,17 @@ final class RemoteSession extends PartialSession {
     @Override
     public void prepareTopic(int requestId, String name, BrokerSession.TopicUse use) {
         put(connection.begin(Call.PREPARE_TOPIC).putInt(requestId).putString(name), use);
+    }
+
+    /** A shard of release 0.3 grants no credit, and refuses messages at a limit instead. */
+    @Override
+    public void requestCredit(int requestId, int destination, CreditRequest request) {
+        if (connection.revision() == 0) {
+            output.answered(requestId, Answer.Granted.UNLIMITED);
+            return;
+        }
+        ByteWriter out = connection.begin(Call.REQUEST_CREDIT).putInt(requestId).putInt(destination);
+        out.putInt(request.wanted()).putInt(request.unused()).putInt(request.waitedMillis());
     }
 
     @Override
@@ -94,7 +110,10 @@ final class RemoteSession extends PartialSession {
 
     @Override
     public void giveBack(int requestId, Deliveries deliveries, BrokerSession.GivenBack how) {
-        put(put(connection.begin(Call.GIVE_BACK).putInt(requestId), deliveries), how);
+        boolean isUnknown = how == BrokerSession.GivenBack.RELEASED && connection.revision() == 0;
+        put(
+                put(connection.begin(Call.GIVE_BACK).putInt(requestId), deliveries),
+                isUnknown ? BrokerSession.GivenBack.UNSEEN : how);
     }
 
     @Override

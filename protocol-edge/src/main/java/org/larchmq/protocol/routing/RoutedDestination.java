@@ -29,6 +29,11 @@ final class RoutedDestination {
         @Nullable
         MessageRef message();
 
+        /** The shard to use instead of an owner; null for none. Such an operation does not wait for an unavailable shard. */
+        default @Nullable String shard() {
+            return null;
+        }
+
         void submit(ShardLink link, int handle, Consumer<Answer> done);
 
         /** Whether it can be submitted again after STALE_ROUTE. */
@@ -39,7 +44,12 @@ final class RoutedDestination {
 
     /** @param operation null to open the destination, which may have been deleted, and do nothing else */
     private record Pending(
-            long serial, long sinceNanos, @Nullable Operation operation, Consumer<Answer> done) {}
+            long serial, long sinceNanos, @Nullable Operation operation, Consumer<Answer> done) {
+        @Nullable
+        String fixedShard() {
+            return operation == null ? null : operation.shard();
+        }
+    }
 
     /** The handle on one shard, and the operations that wait for it. */
     private static final class Lane {
@@ -94,6 +104,14 @@ final class RoutedDestination {
         dispatch(new Pending(++lastSerial, System.nanoTime(), operation, done));
     }
 
+    /** The reachable owners of a partitioned destination; empty for one that is not partitioned. */
+    List<String> partitions() {
+        if (routes != links.routes()) reconcile();
+        return route.isPartitioned()
+                ? route.owners().stream().filter(links::isReachable).toList()
+                : List.of();
+    }
+
     /** Follows the routes, and retries whatever waits. */
     void reconcile() {
         if (routes != links.routes()) {
@@ -120,10 +138,10 @@ final class RoutedDestination {
 
     private void dispatch(Pending pending) {
         Operation operation = pending.operation;
-        String shard = isSuspended
-                ? null
-                : slots.ownerOf(name, route, operation == null ? null : operation.message(), isUnordered);
-        if (shard == null) {
+        String shard = pending.fixedShard();
+        if (shard == null && !isSuspended)
+            shard = slots.ownerOf(name, route, operation == null ? null : operation.message(), isUnordered);
+        if (shard == null || isSuspended) {
             park(pending);
             return;
         }
@@ -176,8 +194,12 @@ final class RoutedDestination {
     private void notOpened(Lane lane, Answer refusal) {
         if (!Answers.isTransient(refusal)) lane.failingSinceNanos = null;
         else if (lane.failingSinceNanos == null) lane.failingSinceNanos = System.nanoTime();
-        if (lane.failingSinceNanos != null && !ShardLinks.isOverdue(lane.failingSinceNanos)) links.retryLater();
-        else for (Pending pending : lane.takeWaiting()) pending.done.accept(refusal);
+        boolean isRetried = lane.failingSinceNanos != null && !ShardLinks.isOverdue(lane.failingSinceNanos);
+        if (isRetried) links.retryLater();
+        for (Pending pending : lane.takeWaiting()) {
+            if (isRetried && pending.fixedShard() == null) lane.waiting.add(pending);
+            else pending.done.accept(refusal);
+        }
     }
 
     private void submit(Lane lane, ShardLink link, Operation operation, Pending pending) {

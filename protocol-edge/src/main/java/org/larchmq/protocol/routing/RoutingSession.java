@@ -14,6 +14,7 @@ import org.larchmq.broker.session.BrokerDoor;
 import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.ConsumerRequest;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfRequest;
 import org.larchmq.broker.session.Login;
@@ -128,6 +129,11 @@ public final class RoutingSession extends PartialSession {
                 (link, broker, id, handle) -> broker.deleteDestination(id, handle),
                 answerTo(requestId));
         sends.close(destination);
+    }
+
+    @Override
+    public void requestCredit(int requestId, int destination, CreditRequest request) {
+        sends.requestCredit(destination, request, answerTo(requestId));
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageLayout;
@@ -141,6 +142,56 @@ final class SendRouter {
             }
         };
         run(number, operation, keeping(message == null ? 0 : message.size(), done));
+    }
+
+    /** The partition of the next message is unknown, so a partitioned destination grants the least that any of its owners does. */
+    void requestCredit(int number, CreditRequest request, Consumer<Answer> done) {
+        if (number == BrokerSession.ANY_DESTINATION) { // all shards have the same settings
+            links.local().request((broker, id) -> broker.requestCredit(id, number, request), done);
+            return;
+        }
+        Handle handle = byNumber.get(number);
+        List<String> partitions = handle == null ? List.of() : handle.destination.partitions();
+        if (partitions.isEmpty()) {
+            run(number, new AskForCredit(null, request), done);
+            return;
+        }
+        Answers.gather(
+                partitions,
+                (shard, then) -> run(number, new AskForCredit(shard, request), then),
+                answers -> done.accept(leastCredit(answers)));
+    }
+
+    private static Answer leastCredit(List<Answer> answers) {
+        Answer least = answers.get(0);
+        for (Answer answer : answers) {
+            if (Answers.has(answer, ErrorCode.INVALID_DESTINATION)) return answer; // it has closed the handle
+            if (answer instanceof Answer.Granted granted
+                    && !(least instanceof Answer.Granted other && other.messages() <= granted.messages()))
+                least = granted;
+        }
+        return least;
+    }
+
+    private record AskForCredit(@Nullable String shard, CreditRequest request) implements RoutedDestination.Operation {
+        @Override
+        public @Nullable MessageRef message() {
+            return null;
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return shard == null;
+        }
+
+        /** It follows the earlier sends, which the shard must have counted. */
+        @Override
+        public void submit(ShardLink link, int handle, Consumer<Answer> done) {
+            link.enqueue(to -> {
+                to.request((broker, id) -> broker.requestCredit(id, handle, request), done);
+                return true;
+            });
+        }
     }
 
     void part(int bodyAt, ByteBuffer part) {

@@ -45,6 +45,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
     private State state = State.CONNECTING;
     private @Nullable CompletableFuture<Channel> dialing;
     private @Nullable Channel channel;
+    private int revision;
     private long lastBodyId;
     private int unwrittenBytes;
     private int usedWindowBytes;
@@ -74,6 +75,11 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
     /** Whether the shard has opened the session, and is still connected. */
     boolean isOpen() {
         return state == State.OPEN;
+    }
+
+    /** The shard's {@link ProxyFrames#REVISION}, once it is open. */
+    int revision() {
+        return revision;
     }
 
     // ---- output
@@ -145,6 +151,7 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
     private void handle(ByteReader in) {
         switch (ProxyCodec.frameType(in, EVENTS)) {
             case WELCOME -> {
+                revision = in.remaining() > 0 ? in.getUnsignedByte() : 0;
                 state = State.OPEN;
                 links.connected(link);
                 flush();

@@ -73,7 +73,7 @@ final class ShardLink implements SessionOutput {
         this.links = links;
         this.host = links.host();
         this.connection = new ShardConnection(this, links);
-        this.session = new RemoteSession(connection);
+        this.session = new RemoteSession(connection, this);
     }
 
     String shard() {

@@ -107,7 +107,7 @@ final class ShardLinks {
         ProxyCodec.put(
                 out.putString(caller.user()).putString(caller.address()).putString(caller.via()), caller.isLoopback());
         out.putString(login.ownName()).putString(login.description() + " through shard " + local.shard());
-        out.putString(client.protocol()).putString(client.product());
+        ProxyCodec.put(out.putString(client.protocol()).putString(client.product()), client.usesCredit());
         link.connection().connect(settings, hello);
         if (!client.clientId().isEmpty()) stateClientId(link);
         if (confirmedVersion > 0) link.call(broker -> broker.confirmRoutes(confirmedVersion));

@@ -69,8 +69,16 @@ public final class EdgeDelivery {
 
     /** Requeues the message without counting an attempt, unless a transaction has failed with it. */
     public void release() {
-        if (isHeld())
-            giveBack(channel, new ArrayList<>(List.of(this)), wasRolledBack ? GivenBack.SEEN : GivenBack.UNSEEN);
+        release(GivenBack.UNSEEN);
+    }
+
+    /** Like {@link #release()}, when the application may have turned the message down. Repeated often, this delays it. */
+    public void releasePaced() {
+        release(GivenBack.RELEASED);
+    }
+
+    private void release(GivenBack how) {
+        if (isHeld()) giveBack(channel, new ArrayList<>(List.of(this)), wasRolledBack ? GivenBack.SEEN : how);
     }
 
     /** Counts a failed attempt: the message is retried or dead-lettered. */

@@ -113,6 +113,24 @@ public final class EdgeSession {
 
     // ---- sending
 
+    /**
+     * Declares that the protocol lets every producer send only within its {@link #producerCredit}. The broker then withholds credit
+     * at a limit instead of refusing messages. Call it before anything else.
+     */
+    public void useProducerCredit() {
+        channel.client().useCredit();
+    }
+
+    /**
+     * Returns the credit of a new producer, which must be started and closed.
+     *
+     * @param to null if each message names its destination
+     * @param increased called when more credit may be available
+     */
+    public ProducerCredit producerCredit(@Nullable Address to, Runnable increased) {
+        return new ProducerCredit(channel, sends, to, increased);
+    }
+
     /** Sends a message of any size, in order with the session's other sends. The body is copied. */
     public MessageId send(
             Address to,

@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Names;
@@ -18,7 +19,7 @@ import org.larchmq.protocol.routing.RoutingSession;
 
 /**
  * Passes a session's messages to the broker in order, within its send window. A message waits while its destination is being
- * opened, or while the broker's single upload slot is taken.
+ * opened, or while the broker's single upload slot is taken. A request for credit keeps its place among the messages.
  */
 @NullMarked
 final class SendQueue {
@@ -27,7 +28,7 @@ final class SendQueue {
 
     private final BrokerChannel channel;
     private final DestinationHandles destinations;
-    private final ArrayDeque<Send> waiting = new ArrayDeque<>(2);
+    private final ArrayDeque<Entry> waiting = new ArrayDeque<>(2);
     private final Runnable retry = this::advance;
     private @Nullable Upload streaming;
     private boolean isOpening;
@@ -35,12 +36,31 @@ final class SendQueue {
     private long unconfirmedBytes;
     private final List<Runnable> awaitingIdle = new ArrayList<>(0);
 
+    private sealed interface Entry {
+        Address to();
+
+        Consumer<Answer> done();
+
+        default @Nullable Upload body() {
+            return null;
+        }
+
+        default int costBytes() {
+            return 0;
+        }
+    }
+
     private record Send(
-            Address to, MessageRef message, @Nullable Upload body, long transactionId, Consumer<Answer> done) {
-        int costBytes() {
+            Address to, MessageRef message, @Nullable Upload body, long transactionId, Consumer<Answer> done)
+            implements Entry {
+        @Override
+        public int costBytes() {
             return message.size() + OVERHEAD_BYTES;
         }
     }
+
+    /** A link has at most one for each destination, so they need no memory budget. */
+    private record AskForCredit(Address to, CreditRequest request, Consumer<Answer> done) implements Entry {}
 
     SendQueue(BrokerChannel channel, DestinationHandles destinations) {
         this.channel = channel;
@@ -89,17 +109,31 @@ final class SendQueue {
         }
     }
 
+    /** @param isUrgent whether it goes first, because the connection is not read and waiting uploads cannot finish */
+    void requestCredit(Address to, CreditRequest request, boolean isUrgent, Consumer<Answer> done) {
+        try {
+            Names.checkName(to.name());
+        } catch (ProtocolException e) {
+            channel.refuse(e, done);
+            return;
+        }
+        if (isUrgent) waiting.addFirst(new AskForCredit(to, request, done));
+        else waiting.addLast(new AskForCredit(to, request, done));
+        advance();
+    }
+
     private void advance() {
         while (storeParts() && !isOpening && !waiting.isEmpty()) {
-            Send next = waiting.getFirst();
-            Integer handle = destinations.find(next.to);
+            Entry next = waiting.getFirst();
+            Integer handle = destinations.find(next.to());
             if (handle == null) {
                 open(next);
-            } else if (next.body == null || next.body == streaming) {
+            } else if (next.body() == null || next.body() == streaming) {
                 remove(next);
-                submit(next, handle);
+                if (next instanceof Send send) submit(send, handle);
+                else submit((AskForCredit) next, handle);
             } else if (streaming == null) {
-                streaming = next.body;
+                streaming = next.body();
             } else {
                 return;
             }
@@ -115,29 +149,42 @@ final class SendQueue {
         return true;
     }
 
-    private void open(Send send) {
+    private void open(Entry entry) {
         isOpening = true;
         channel.pauseReads();
-        destinations.open(send.to, answer -> {
+        destinations.open(entry.to(), answer -> {
             isOpening = false;
             channel.resumeReads();
             if (answer instanceof Answer.Refused) {
-                drop(send);
-                send.done.accept(answer);
+                drop(entry);
+                entry.done().accept(answer);
             }
             advance();
             notifyIfIdle();
         });
     }
 
-    private void remove(Send send) {
-        waiting.remove(send);
-        channel.host().memory().release(send.costBytes());
+    private void remove(Entry entry) {
+        waiting.remove(entry);
+        channel.host().memory().release(entry.costBytes());
     }
 
-    private void drop(Send send) {
-        remove(send);
-        if (send.body != null) send.body.abort();
+    private void drop(Entry entry) {
+        remove(entry);
+        Upload body = entry.body();
+        if (body != null) body.abort();
+    }
+
+    private void submit(AskForCredit ask, int handle) {
+        channel.request((broker, id) -> broker.requestCredit(id, handle, ask.request), answer -> {
+            forgetIfDeleted(ask.to, handle, answer);
+            ask.done.accept(answer);
+        });
+    }
+
+    private void forgetIfDeleted(Address to, int handle, Answer answer) {
+        if (answer instanceof Answer.Refused refused && refused.code() == ErrorCode.INVALID_DESTINATION)
+            destinations.invalidate(to, handle);
     }
 
     private void submit(Send send, int handle) {
@@ -157,8 +204,7 @@ final class SendQueue {
                 },
                 answer -> {
                     countUnconfirmed(-costBytes);
-                    if (answer instanceof Answer.Refused refused && refused.code() == ErrorCode.INVALID_DESTINATION)
-                        destinations.invalidate(to, handle);
+                    forgetIfDeleted(to, handle, answer);
                     done.accept(answer);
                     notifyIfIdle();
                 });

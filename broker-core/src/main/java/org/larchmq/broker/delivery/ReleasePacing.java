@@ -1,0 +1,132 @@
+package org.larchmq.broker.delivery;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.loop.WarningPace;
+import org.larchmq.broker.order.Place;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.broker.state.Lane;
+import org.larchmq.message.MessageLayout;
+import org.larchmq.store.io.StoreError;
+import org.larchmq.store.io.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays a message that consumers keep releasing, so that it neither spins nor blocks the messages behind it. A release counts no
+ * attempt, so the counts here are all that ever slows such a message. They are transient. Shard thread only.
+ *
+ * <p>Clients also release what they have only prefetched, and that must keep its place however often it happens. A release therefore
+ * counts only on evidence that an application has turned the message down:
+ * <ul>
+ *   <li>the same consumer releases the message again, or
+ *   <li>it is the consumer's first delivery, and the only one that it releases.
+ * </ul>
+ */
+@NullMarked
+public final class ReleasePacing {
+    /** Values of {@link Consumer#loneRelease} besides a {@link Place}. */
+    static final long NO_RELEASE = -1, SEVERAL_RELEASES = -2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReleasePacing.class);
+    private static final int IMMEDIATE_RELEASES = 2;
+    private static final long FIRST_DELAY_MILLIS = 100;
+    private static final long MAX_DELAY_MILLIS = 10_000;
+    private static final int MAX_COUNTS = 1 << 16;
+
+    /** @param owner the identity of a feed, for the message's count; or of a consumer that has released the message */
+    private record Key(Object owner, long place) {}
+
+    private final Dispatcher dispatcher;
+    private final Redeliveries redeliveries;
+    private final WarningPace warnings;
+
+    /** The least recently used entries are dropped, which is also how those of settled messages go. */
+    private final Map<Key, Integer> counts = new LinkedHashMap<>(16, 0.75f, true);
+
+    public ReleasePacing(Dispatcher dispatcher, Redeliveries redeliveries) {
+        this.dispatcher = dispatcher;
+        this.redeliveries = redeliveries;
+        this.warnings = new WarningPace(dispatcher.clock());
+    }
+
+    /** Requeues deliveries without counting an attempt. Returns how many of them the consumer held. */
+    public int release(Consumer consumer, long fromSequence, int count) {
+        if (consumer.feed().subscription().isGone()) return redeliveries.giveBack(consumer, fromSequence, count, false);
+        HeldMessages held = consumer.held();
+        long to = Math.min(fromSequence + count, held.nextSequence());
+        int released = 0;
+        for (long at = Math.max(fromSequence, held.firstSequence()); at < to; at = held.after(at)) {
+            if (!held.isHeld(at)) continue;
+            long place = Place.of(held.priority(at), held.queueOffset(at), held.inMemory(at));
+            int earlier = countRelease(consumer, at, place);
+            long readyAtMillis = 0;
+            if (earlier >= IMMEDIATE_RELEASES && !isSettled(consumer, place)) {
+                int doublings = Math.min(earlier - IMMEDIATE_RELEASES, 16);
+                readyAtMillis =
+                        dispatcher.monotonicMillis() + Math.min(MAX_DELAY_MILLIS, FIRST_DELAY_MILLIS << doublings);
+                warn(consumer, place, earlier + 1);
+            }
+            redeliveries.letGo(consumer, at, readyAtMillis);
+            released++;
+        }
+        return released;
+    }
+
+    /** A held message can be settled by a purge or a seek, and its log entry deleted. */
+    private static boolean isSettled(Consumer consumer, long place) {
+        return consumer.feed().keyed().isSettled(place);
+    }
+
+    /** Returns how many earlier releases of the message count. */
+    private int countRelease(Consumer consumer, long sequence, long place) {
+        Object feed = consumer.feed().identity();
+        Key message = new Key(feed, place);
+        long lone = consumer.loneRelease();
+        consumer.loneRelease(SEVERAL_RELEASES);
+        if (lone >= 0) add(new Key(feed, lone), -1);
+        boolean isRepeated = add(new Key(consumer.identity(), place), 1) > 1;
+        int earlier = isRepeated ? add(message, 1) : counts.getOrDefault(message, 0);
+        if (lone == NO_RELEASE && sequence == 1) {
+            consumer.loneRelease(place);
+            add(message, 1);
+        }
+        return earlier;
+    }
+
+    private int add(Key key, int amount) {
+        int sum = counts.merge(key, amount, Integer::sum);
+        if (sum <= 0) counts.remove(key);
+        else if (counts.size() > MAX_COUNTS)
+            counts.remove(counts.keySet().iterator().next());
+        return sum;
+    }
+
+    private void warn(Consumer consumer, long place, int releases) {
+        Destination destination = consumer.feed().subscription().destination();
+        if (!warnings.permits(destination.toString())) return;
+        LOG.warn(
+                "LMQ221 Message {} of {} was released at least {} times, last by {}, and is now redelivered with a"
+                        + " growing delay. A release counts no attempt, so the message is never dead-lettered. Remedy:"
+                        + " have the consumer reject it or settle it as modified with delivery-failed; with Qpid JMS,"
+                        + " use a transacted session",
+                messageId(destination.lane(Place.priority(place)), place),
+                destination,
+                releases,
+                consumer.describe());
+    }
+
+    private String messageId(Lane lane, long place) {
+        StoredMessage message = dispatcher.message();
+        try {
+            if (!message.loadRow(lane, Place.queueOffset(place), Place.inMemory(place))) return "(removed)";
+            message.load(lane, Place.queueOffset(place), Place.inMemory(place));
+            return MessageLayout.messageId(
+                    message.ref().producerId(), message.ref().sequence());
+        } catch (StoreException e) {
+            if (e.error() != StoreError.DAMAGED_ENTRY) throw e;
+            return "(corrupt)";
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package org.larchmq.broker.guard;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.broker.access.UserLimit;
+import org.larchmq.broker.backlog.Backlog;
+import org.larchmq.broker.commit.Foundation;
+import org.larchmq.broker.loop.WarningPace;
+import org.larchmq.broker.session.Answer.Granted;
+import org.larchmq.broker.session.Client;
+import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.broker.state.Destination;
+import org.larchmq.store.log.CommitLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how much credit a producer gets, from the disk, its user's rates and the backlogs that its messages fill. Credit is a
+ * promise that is never taken back. A producer that has none gets at least one message unless a limit is reached, so credit that
+ * others hold never stops it. Shard thread only.
+ */
+@NullMarked
+final class CreditPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(CreditPolicy.class);
+
+    /** A full disk cannot keep the promise, so a producer holds at most this, halved for each step of disk pressure. */
+    private static final int CREDIT_ON_FILLING_DISK = 64;
+
+    /** Even an idle producer may hold this fraction of its share. */
+    private static final int NEGLIGIBLE_PART = 64;
+
+    private final CommitLog log;
+    private final WarningPace warnings;
+
+    CreditPolicy(Foundation shard) {
+        this.log = shard.log();
+        this.warnings = new WarningPace(shard.clock());
+    }
+
+    /** What a session sends to one destination. @param messageBytes the size of its recent messages; 0 if it has sent none */
+    record Producer(
+            Client client, Account account, Destination destination, List<Backlog> backlogs, long messageBytes) {}
+
+    Granted grant(Producer producer, CreditRequest request) {
+        long most = Long.MAX_VALUE;
+        if (!producer.destination.kind().isTemporary()) {
+            if (!log.acceptsMessages())
+                return withhold(
+                        producer,
+                        request,
+                        "disk",
+                        () -> "the disk is at its high-water mark. Remedy: consume messages or free disk space");
+            if (log.spacePressure() > 0) most = (CREDIT_ON_FILLING_DISK >> log.spacePressure()) - request.unused();
+        }
+        Account account = producer.account;
+        if (account.hasRate()) {
+            // a producer that has waited out the user's debt goes next, even if other connections keep renewing it
+            if (account.aheadMillis() > request.waitedMillis())
+                return withhold(
+                        producer,
+                        request,
+                        "user " + producer.client.user(),
+                        () -> producer.client.caller().who() + " sends as fast as the quota " + account.rates()
+                                + " allows. Remedy: send less, or raise the quota with `larchmq user set`");
+            boolean isSizeMissing = producer.messageBytes == 0 && account.limit(UserLimit.BYTES_PER_SECOND) > 0;
+            most = Math.min(most, isSizeMissing ? 0 : account.affordable(producer.messageBytes) - request.unused());
+        }
+        for (Backlog backlog : producer.backlogs) {
+            if (!backlog.stopsSenders()) continue;
+            long share = backlog.share(request, producer.messageBytes);
+            if (share == Backlog.FULL)
+                return withhold(
+                        producer,
+                        request,
+                        backlog.destination().toString(),
+                        () -> backlog.describeLimit()
+                                + ". Remedy: consume faster, or raise the limit with `larchmq destination set`");
+            most = Math.min(most, share);
+        }
+        if (most == Long.MAX_VALUE) return Granted.UNLIMITED;
+        long useful = Math.min(
+                Math.max(request.wanted(), most / NEGLIGIBLE_PART), CreditRequest.MAX_MESSAGES - request.unused());
+        int granted = (int) Math.max(request.unused() == 0 ? 1 : 0, Math.min(most, useful));
+        for (Backlog backlog : producer.backlogs) backlog.promise(granted);
+        return new Granted(granted);
+    }
+
+    private Granted withhold(Producer producer, CreditRequest request, String subject, Supplier<String> reason) {
+        if (request.unused() == 0 && warnings.permits(subject)) {
+            LOG.warn(
+                    "LMQ220 Producers of {} wait for credit, among them {}: {}",
+                    producer.destination,
+                    producer.client.describe(),
+                    reason.get());
+        }
+        return Granted.NOTHING;
+    }
+}

@@ -1,0 +1,22 @@
+package org.larchmq.broker.session;
+
+import org.jspecify.annotations.NullMarked;
+import org.larchmq.message.ProtocolException;
+
+/**
+ * A producer's request for more credit.
+ *
+ * @param wanted what its pace needs; it gets less near a limit, and more far from one
+ * @param unused the credit that the producer still has
+ * @param waitedMillis how long it has been refused credit while it had none
+ */
+@NullMarked
+public record CreditRequest(int wanted, int unused, int waitedMillis) {
+    /** The most credit that a producer ever has. */
+    public static final int MAX_MESSAGES = 2000;
+
+    public CreditRequest {
+        if (wanted < 0 || unused < 0 || waitedMillis < 0)
+            throw ProtocolException.malformed("a request for credit has a negative value");
+    }
+}

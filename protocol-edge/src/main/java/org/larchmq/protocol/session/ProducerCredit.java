@@ -1,0 +1,210 @@
+package org.larchmq.protocol.session;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession;
+import org.larchmq.broker.session.CreditRequest;
+import org.larchmq.protocol.message.Address;
+
+/**
+ * Obtains the credit of one producer from the broker. It asks for more when half is used, and polls while a producer without credit
+ * gets none. No message is ever held back here, so a waiting producer takes no memory and delays nothing else on its connection.
+ *
+ * <p>An anonymous producer has an allowance for each destination that it uses, but one credit for all of them. A message can thus
+ * overdraw an allowance, and the producer then gets no more credit until that destination has granted some.
+ */
+@NullMarked
+public final class ProducerCredit {
+    /** The credit while no limit applies. */
+    public static final int MAX_MESSAGES = CreditRequest.MAX_MESSAGES;
+
+    /** Bounds how far an anonymous producer can overdraw a destination, on a broker that has limits. */
+    private static final int MAX_ANONYMOUS_MESSAGES = 100;
+
+    /** Under a limit, credit starts at this and follows the producer's pace, so that idle producers hold little of it. */
+    private static final int INITIAL_MESSAGES = 8;
+
+    private static final long PACE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_POLL_MILLIS = 500;
+    private static final int MAX_DESTINATIONS = 256;
+
+    private final BrokerChannel channel;
+    private final SendQueue sends;
+    private final Runnable increased;
+    private final boolean isAnonymous;
+    private final Map<Address, Allowance> allowances = new LinkedHashMap<>(2, 0.75f, true);
+    private @Nullable Allowance latest;
+    private @Nullable Runnable started;
+    private int overdrawn;
+    private boolean knowsOfLimit;
+    private boolean isClosed;
+
+    ProducerCredit(BrokerChannel channel, SendQueue sends, @Nullable Address to, Runnable increased) {
+        this.channel = channel;
+        this.sends = sends;
+        this.increased = increased;
+        this.isAnonymous = to == null;
+        if (to != null) latest = new Allowance(to);
+    }
+
+    /** Calls back when the first credit is known. That can be none. Reads may be paused meanwhile. */
+    public void start(Runnable done) {
+        if (latest != null) {
+            started = done;
+            latest.ask();
+            return;
+        }
+        var request = new CreditRequest(MAX_MESSAGES, 0, 0);
+        channel.request((broker, id) -> broker.requestCredit(id, BrokerSession.ANY_DESTINATION, request), answer -> {
+            noteLimit(answer);
+            done.run();
+        });
+    }
+
+    private void noteLimit(Answer answer) {
+        knowsOfLimit |= answer instanceof Answer.Granted && !answer.equals(Answer.Granted.UNLIMITED);
+    }
+
+    /** How many messages the producer may have credit for now, including the credit that it already has. */
+    public int available() {
+        int messages = latest == null ? 0 : Math.max(0, latest.messages);
+        if (!isAnonymous) return messages;
+        if (overdrawn > 0) return 0;
+        return knowsOfLimit ? Math.max(1, Math.min(messages, MAX_ANONYMOUS_MESSAGES)) : MAX_MESSAGES;
+    }
+
+    /**
+     * Counts a message. Call it right before the send, and give that the returned callback.
+     *
+     * <p>A new anonymous producer always has credit, so a client could exceed any limit with one producer per message. The
+     * confirmation therefore waits until the destination has granted this producer its first credit.
+     *
+     * @param isTransacted a transaction's sends are confirmed at once, because its commit must not wait
+     */
+    public Consumer<Answer> use(Address to, boolean isTransacted, Consumer<Answer> done) {
+        Allowance allowance = latest != null && (!isAnonymous || latest.to.equals(to)) ? latest : allowanceFor(to);
+        latest = allowance;
+        allowance.use();
+        if (allowance.hasBeenGranted || isTransacted) return done;
+        return answer -> {
+            if (allowance.hasBeenGranted || isClosed || answer instanceof Answer.Refused) done.accept(answer);
+            else allowance.confirmations.add(() -> done.accept(answer));
+        };
+    }
+
+    private Allowance allowanceFor(Address to) {
+        Iterator<Allowance> oldest = allowances.values().iterator();
+        while (allowances.size() >= MAX_DESTINATIONS && oldest.hasNext()) {
+            if (oldest.next().messages >= 0) oldest.remove();
+        }
+        return allowances.computeIfAbsent(to, Allowance::new);
+    }
+
+    /** Stops asking, and confirms the messages whose confirmation was waiting. */
+    public void close() {
+        isClosed = true;
+        List.copyOf(allowances.values()).forEach(Allowance::confirm);
+    }
+
+    /** The credit for one destination. */
+    private final class Allowance {
+        final Address to;
+        final List<Runnable> confirmations = new ArrayList<>(0);
+
+        /** Negative while it is overdrawn. */
+        int messages;
+
+        boolean hasBeenGranted;
+        private int askAtMessages;
+        private boolean isAsking;
+        private int usedInPeriod;
+        private long periodStartNanos = System.nanoTime();
+        private boolean isWaiting;
+        private long waitingSinceNanos;
+
+        Allowance(Address to) {
+            this.to = to;
+        }
+
+        void use() {
+            usedInPeriod++;
+            if (--messages == -1) overdrawn++;
+            if (isAsking || messages > askAtMessages) return;
+            if (messages < 0) {
+                ask(); // ahead of the message, which is not paid for
+            } else {
+                isAsking = true;
+                channel.later(this::ask);
+            }
+        }
+
+        void ask() {
+            if (isClosed) return;
+            isAsking = true;
+            long now = System.nanoTime();
+            int unused = Math.max(0, messages);
+            int target = (int) Math.min(MAX_MESSAGES, Math.max(INITIAL_MESSAGES, 2L * usedInPeriod));
+            if (now - periodStartNanos > PACE_PERIOD_NANOS) {
+                if (now - periodStartNanos > 2 * PACE_PERIOD_NANOS) target = INITIAL_MESSAGES;
+                periodStartNanos = now;
+                usedInPeriod = 0;
+            }
+            var request = new CreditRequest(Math.max(0, target - unused), unused, waitedMillis(now));
+            sends.requestCredit(to, request, started != null, answer -> answered(answer, unused));
+        }
+
+        private int waitedMillis(long nowNanos) {
+            long millis = isWaiting ? TimeUnit.NANOSECONDS.toMillis(nowNanos - waitingSinceNanos) : 0;
+            return (int) Math.min(millis, Integer.MAX_VALUE);
+        }
+
+        private void answered(Answer answer, int unusedThen) {
+            isAsking = false;
+            noteLimit(answer);
+            // after a refusal the producer must be able to send, because only a send can tell it the reason
+            int granted = answer instanceof Answer.Granted credit
+                    ? credit.messages()
+                    : Math.max(0, INITIAL_MESSAGES - unusedThen);
+            if (granted > 0) add(granted);
+            askAtMessages = Math.max(0, messages / 2);
+            boolean isStopped = isAnonymous ? messages < 0 : messages <= 0;
+            if (isStopped && (granted > 0 || unusedThen > 0)) ask();
+            else if (isStopped) poll();
+            Runnable first = started;
+            started = null;
+            if (first != null) first.run();
+            else if (granted > 0 && !isClosed) increased.run();
+        }
+
+        private void add(int granted) {
+            if (messages < 0) overdrawn--;
+            // what was overdrawn is in the backlog by now, which the next grant takes into account
+            messages = (int) Math.max(0, Math.min(MAX_MESSAGES, (long) messages + granted));
+            isWaiting = false;
+            hasBeenGranted = true;
+            confirm();
+        }
+
+        private void poll() {
+            long now = System.nanoTime();
+            if (!isWaiting) waitingSinceNanos = now;
+            isWaiting = true;
+            isAsking = true;
+            channel.schedule(this::ask, Math.min(MAX_POLL_MILLIS, 1 + waitedMillis(now) / 4));
+        }
+
+        void confirm() {
+            List<Runnable> due = List.copyOf(confirmations);
+            confirmations.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+}
