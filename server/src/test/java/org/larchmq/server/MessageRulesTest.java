@@ -134,7 +134,9 @@ class MessageRulesTest {
         assertThat(broker.unsettled(name)).isEqualTo(2);
     }
 
-    @ForEveryEntrance
+    /** AMQP producers wait for credit instead; see ProducerCreditTest. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "AMQP.*")
     void aFullDestinationRefuses(Entrance entrance) throws Exception {
         set("limit.messages", "1");
         send(entrance, Map.of());

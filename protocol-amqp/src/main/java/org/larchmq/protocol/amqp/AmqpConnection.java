@@ -76,6 +76,7 @@ final class AmqpConnection {
         budget.charge(this, frame.sizeBytes());
         EdgeSession session =
                 edge.openSession(caller, (property(open, "product") + " " + property(open, "version")).strip());
+        session.useProducerCredit();
         // other clients use one container id for many connections
         if (Capabilities.has(open.getDesiredCapabilities(), Capabilities.SOLE_CONNECTION))
             session.claimClientId(open.getContainerId(), () -> accept(open, session, budget));

@@ -40,6 +40,7 @@ final class AmqpSession {
     private int nextOutgoingId;
     private long remoteIncomingWindow;
     private boolean hasSentEnd;
+    private boolean isTransacted;
 
     AmqpSession(LinkContext context, int channel, Begin begin) {
         this.context = context;
@@ -57,6 +58,11 @@ final class AmqpSession {
 
     SentDeliveries sent() {
         return sent;
+    }
+
+    /** Whether a transaction coordinator was ever attached to it. */
+    boolean isTransacted() {
+        return isTransacted;
     }
 
     void begin() {
@@ -123,6 +129,7 @@ final class AmqpSession {
         if (attach.getRole() == Role.RECEIVER) link = new ConsumerLink(this, attach);
         else if (attach.hasCoordinator()) link = new CoordinatorLink(this, attach);
         else link = new ProducerLink(this, attach);
+        isTransacted |= link instanceof CoordinatorLink;
         context.budget().charge(link, frameBytes);
         links.put(handle, link);
         AmqpLink namesake = linksByName.put(link.name(), link);

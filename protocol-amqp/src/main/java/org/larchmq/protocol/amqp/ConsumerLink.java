@@ -58,6 +58,9 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private @Nullable AmqpTransaction acquirer;
 
     private boolean owesEcho;
+    private long lastDeliveryId = -1;
+    /** While the link is drained, the deliveries up to this one are its prefetch. */
+    private long lastPrefetchedId;
 
     /** @param settlement null if the delivery is sent settled */
     private record Delivery(OutgoingTransfer transfer, EdgeDelivery held, @Nullable Settlement settlement) {}
@@ -142,9 +145,21 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
             fail(Errors.refusal(e));
             return;
         }
+        long before = credit.remaining();
         credit.update(flow);
+        // a drain that adds credit pulls messages for the application; any other one stops the link
+        lastPrefetchedId = credit.remaining() > before ? lastDeliveryId : Long.MAX_VALUE;
         owesEcho |= flow.getEcho();
         applyCredit();
+    }
+
+    /**
+     * Whether a release of a delivery only empties the client's buffer, which is never paced. Qpid JMS does that at each rollback,
+     * without a drain if its buffer is full; in a transaction it releases nothing else.
+     */
+    boolean isPrefetchRelease(long deliveryId) {
+        return (credit.isDrainRequested() && deliveryId <= lastPrefetchedId)
+                || (context.isQpidJms() && parent.isTransacted());
     }
 
     /** A flow follows a message's last transfer, so that it tells the client that the link is quiet (specification 2.6.10). */
@@ -230,6 +245,7 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         }
         ByteBuffer chunk = message.nextChunk();
         long id = parent.sent().nextId();
+        lastDeliveryId = id;
         Transfer first = new Transfer()
                 .setHandle(remote.getHandle())
                 .setDeliveryId(SentDeliveries.onTheWire(id))

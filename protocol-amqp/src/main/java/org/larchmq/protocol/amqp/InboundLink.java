@@ -40,6 +40,11 @@ abstract class InboundLink extends AmqpLink {
     /** Takes the payload of a transfer. After the last one the delivery must be answered, by {@link #settle} or {@link #reject}. */
     abstract void transfer(IncomingDelivery delivery, ByteBuffer payload);
 
+    /** The most credit that the link may have now. Call {@link #replenish} when it has grown. */
+    int creditLimit() {
+        return window;
+    }
+
     /** Like {@link #detach}. */
     abstract void release();
 
@@ -70,6 +75,7 @@ abstract class InboundLink extends AmqpLink {
             answered();
         } else {
             transfer(delivery, payload);
+            replenish();
         }
     }
 
@@ -128,10 +134,12 @@ abstract class InboundLink extends AmqpLink {
         if (!replenish() && flow.getEcho()) sendCredit();
     }
 
-    /** Returns whether it has sent a flow. */
-    private boolean replenish() {
-        int more = window - credit - unanswered;
-        if (more < window / 4 || isEnded()) return false;
+    /** Grants credit in large steps, unless the sender has little of it. Returns whether it has sent a flow. */
+    final boolean replenish() {
+        int withinWindow = window - credit - unanswered;
+        int more = Math.min(withinWindow, creditLimit() - credit);
+        if (withinWindow < window / 4 || more < Math.max(1, Math.min(window / 4, credit / 2)) || isEnded())
+            return false;
         credit += more;
         sendCredit();
         return true;

@@ -17,6 +17,7 @@ import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageBuilder;
 import org.larchmq.protocol.session.EdgeTransaction;
 import org.larchmq.protocol.session.MemoryAccount;
+import org.larchmq.protocol.session.ProducerCredit;
 import org.larchmq.protocol.session.Upload;
 
 /** A message that is arriving, possibly in many frames. After a failure the rest is discarded, and the message is refused at its end. */
@@ -25,15 +26,19 @@ final class IncomingTransfer {
     private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
     private final LinkContext context;
+    private final ProducerCredit credit;
     private @Nullable InboundMessage message;
     private @Nullable AmqpTransaction transaction;
     private @Nullable ByteBuffer wholeBody;
     private @Nullable Upload upload;
     private Answer.@Nullable Refused failure;
     private long reservedBytes;
+    private boolean isArriving = true;
 
-    IncomingTransfer(LinkContext context) {
+    IncomingTransfer(LinkContext context, ProducerCredit credit) {
         this.context = context;
+        this.credit = credit;
+        credit.countArriving(1);
         this.message = new InboundMessage(context.session().timeMillis(), this::addToBody);
     }
 
@@ -128,8 +133,10 @@ final class IncomingTransfer {
         EdgeTransaction work = transaction == null ? null : transaction.work();
         try {
             MessageBuilder builder = complete.finish();
-            if (upload != null) context.session().send(to, builder, upload, work, done);
-            else context.session().send(to, builder, requireNonNullElse(wholeBody, NO_BODY), work, done);
+            countAsArrived();
+            Consumer<Answer> paced = credit.use(to, work != null, done);
+            if (upload != null) context.session().send(to, builder, upload, work, paced);
+            else context.session().send(to, builder, requireNonNullElse(wholeBody, NO_BODY), work, paced);
         } catch (ProtocolException e) {
             refuse(Errors.refusal(e), done);
         }
@@ -152,7 +159,13 @@ final class IncomingTransfer {
         discard();
     }
 
+    private void countAsArrived() {
+        if (isArriving) credit.countArriving(-1);
+        isArriving = false;
+    }
+
     private void discard() {
+        countAsArrived();
         message = null;
         if (upload != null) upload.abort();
         reserve(0);

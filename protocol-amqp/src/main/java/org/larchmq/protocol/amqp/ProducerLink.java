@@ -1,5 +1,7 @@
 package org.larchmq.protocol.amqp;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.ByteBuffer;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Target;
@@ -12,18 +14,21 @@ import org.larchmq.message.ErrorCode;
 import org.larchmq.protocol.amqp.message.Addresses;
 import org.larchmq.protocol.amqp.message.NodeName;
 import org.larchmq.protocol.message.Address;
+import org.larchmq.protocol.session.ProducerCredit;
 
-/** Stores the messages that a client sends. Without a target address, each message names its destination. */
+/**
+ * Stores the messages that a client sends, and grants it the credit that the broker's limits allow. Without a target address, each
+ * message names its destination.
+ */
 @NullMarked
 final class ProducerLink extends InboundLink {
-    private static final int CREDIT = 2000;
-
     private @Nullable Address address;
     private @Nullable DestinationKind askedKind;
+    private @Nullable ProducerCredit credit;
     private @Nullable IncomingTransfer current;
 
     ProducerLink(AmqpSession parent, Attach remote) {
-        super(parent, remote, CREDIT);
+        super(parent, remote, ProducerCredit.MAX_MESSAGES);
     }
 
     @Override
@@ -46,7 +51,14 @@ final class ProducerLink extends InboundLink {
 
     private void accept(Target asked, @Nullable Address to) {
         address = to;
-        accept(Termini.target(asked, to), session.maxMessageBytes());
+        Target target = Termini.target(asked, to);
+        credit = session.producerCredit(to, this::replenish);
+        credit.start(() -> accept(target, session.maxMessageBytes()));
+    }
+
+    @Override
+    int creditLimit() {
+        return credit == null ? 0 : credit.available();
     }
 
     @Override
@@ -56,7 +68,7 @@ final class ProducerLink extends InboundLink {
             refuseOversized(delivery);
             return;
         }
-        IncomingTransfer transfer = current != null ? current : new IncomingTransfer(context);
+        IncomingTransfer transfer = current != null ? current : new IncomingTransfer(context, requireNonNull(credit));
         current = delivery.isPartial() ? transfer : null;
         transfer.feed(delivery, payload);
         if (!delivery.isPartial()) transfer.send(address, askedKind, answer -> answered(delivery, answer));
@@ -87,6 +99,7 @@ final class ProducerLink extends InboundLink {
 
     @Override
     void release() {
+        if (credit != null) credit.close();
         if (address != null) session.release(address);
     }
 }

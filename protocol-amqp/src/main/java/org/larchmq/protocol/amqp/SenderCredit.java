@@ -25,6 +25,11 @@ final class SenderCredit {
         return drain && credit > 0;
     }
 
+    /** Unlike {@link #isDraining}, this lasts until the receiver's next flow. */
+    boolean isDrainRequested() {
+        return drain;
+    }
+
     void use(long amount) {
         deliveryCount += (int) amount;
         credit -= amount;

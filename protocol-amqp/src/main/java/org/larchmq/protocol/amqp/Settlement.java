@@ -128,9 +128,10 @@ final class Settlement {
             if (annotations != null && !annotations.isEmpty()) reportAnnotations();
             if (modified.isUndeliverableHere()) link.decline(message);
             if (modified.isDeliveryFailed()) held.fail(OnReturn.NOTHING_SAID);
-            else held.release();
+            else if (modified.isUndeliverableHere()) held.release();
+            else release();
         } else {
-            held.release();
+            release();
         }
     }
 
@@ -144,6 +145,11 @@ final class Settlement {
                         connection.route().client(),
                         ErrorCode.UNSUPPORTED,
                         "the annotations of a modified outcome are not applied; accept the message and send a changed copy");
+    }
+
+    private void release() {
+        if (link.isPrefetchRelease(id)) held.release();
+        else held.releasePaced();
     }
 
     private static String describe(@Nullable ErrorCondition error) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +44,26 @@ class RelayTest {
     void stopCluster() {
         follower.close();
         leader.close();
+    }
+
+    @Test
+    void aRelayedProducerWaitsForCredit() throws Exception {
+        leader.inspection()
+                .administrator()
+                .orElseThrow()
+                .submit(admin -> admin.changes().set("queue://full", "limit.messages", "2"))
+                .get();
+        var factory = new JmsConnectionFactory("failover:(amqp://127.0.0.1:" + follower.protocolPort("amqp.port") + ")");
+        try (JMSContext sender = factory.createContext();
+                JMSContext receiver = sender.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            JMSConsumer consumer = receiver.createConsumer(receiver.createQueue("full"));
+            var sending = CompletableFuture.runAsync(() -> {
+                for (int i = 0; i < 30; i++) sender.createProducer().send(sender.createQueue("full"), "m" + i);
+            });
+            for (int i = 0; i < 30; i++)
+                assertThat(consumer.receiveBody(String.class, AmqpBroker.SOON)).isEqualTo("m" + i);
+            sending.get();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.larchmq.protocol.amqp.AmqpBroker.SOON;
 
 import jakarta.jms.CompletionListener;
+import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDRuntimeException;
 import jakarta.jms.JMSConsumer;
@@ -13,7 +14,9 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
+import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,6 +26,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -44,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.ShardedCluster;
 import org.larchmq.broker.administration.Administrator;
+import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.broker.shard.Shard;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -66,7 +71,9 @@ class ShardRoutingTest {
         cluster = new ShardedCluster(
                         directory,
                         settings -> settings.with(DestinationSettings.MAX_DELIVERIES, "3")
-                                .with(DestinationSettings.REDELIVERY_DELAYS, "0"),
+                                .with(DestinationSettings.REDELIVERY_DELAYS, "0")
+                                .with(new BrokerSettings.Limits(
+                                        100 << 20, 256 << 20, 1000, 16 << 20, 10_000, 1000, 100_000)),
                         () -> AmqpBroker.PORTS)
                 .addShards("main");
         try (JMSContext early = factory("main", "").createContext()) {
@@ -294,15 +301,78 @@ class ShardRoutingTest {
 
     @Test
     void refusalByAnotherShardRollsEverythingBack() {
-        set("far.full", "limit.messages", "1");
         JMSContext context = qpid("b", "", JMSContext.SESSION_TRANSACTED);
-        send(context, context.createQueue("far.full"), 0, 1);
-        context.commit();
         send(context, context.createQueue("keyed.refused"), 0, 12);
-        send(context, context.createQueue("far.full"), 1, 2);
+        send(context, context.createQueue("far.oversized"), 0, 1001);
 
-        assertThatThrownBy(context::commit).hasMessageContaining("limit.messages");
+        assertThatThrownBy(context::commit).hasMessageContaining("limits.maxTransactionMessages");
         for (String shard : SHARDS) assertThat(backlog(shard, "keyed.refused")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"far.full", "keyed.full"})
+    void aFullQueueOnAnotherShardWithholdsCredit(String name) throws Exception {
+        set(name, "limit.messages", "4");
+        try (Connection connection = factory("b", "?jms.forceAsyncSend=true").createConnection()) {
+            Session session = connection.createSession();
+            MessageProducer producer = session.createProducer(session.createQueue(name));
+            FutureTask<?> sending = new FutureTask<>(() -> {
+                for (int number = 0; number < 60; number++) {
+                    Message message = session.createTextMessage(Integer.toString(number));
+                    message.setStringProperty("JMSXGroupID", "g" + number % GROUPS);
+                    producer.send(message);
+                }
+                return null;
+            });
+            new Thread(sending).start();
+            ShardedCluster.await(
+                    "a partition is full", () -> SHARDS.stream().anyMatch(shard -> backlog(shard, name) == 4));
+
+            JMSConsumer consumer = qpid("main", "").createConsumer(session.createQueue(name));
+            List<Integer> received = new ArrayList<>();
+            while (received.size() < 60) {
+                for (String shard : SHARDS) assertThat(backlog(shard, name)).isLessThanOrEqualTo(4);
+                received.addAll(receive(consumer, 1));
+            }
+            assertOnceAndInGroupOrder(received, 0, 60);
+            sending.get();
+        }
+    }
+
+    @Test
+    void aProducerThatWaitsForCreditFollowsItsQueueToAnotherShard() {
+        set("crowded", "limit.messages", "3");
+        JMSContext sender = qpid("b", "");
+        Queue queue = sender.createQueue("crowded");
+        var sending = CompletableFuture.runAsync(() -> send(sender, queue, 0, 24));
+        ShardedCluster.await("the queue is overfull", () -> backlog("main", "crowded") == 4);
+        administer("main", admin -> admin.placement().set("crowded", List.of("c"), SlotTable.By.NAME, false, false));
+        ShardedCluster.await("the new owner is overfull", () -> backlog("c", "crowded") == 4);
+
+        assertReceived(qpid("main", "").createConsumer(queue), 0, 24);
+        ShardedCluster.get(sending);
+    }
+
+    @Test
+    void aMessageOfAnotherShardThatIsReleasedRepeatedlyLetsTheNextOnePass() throws Exception {
+        JMSContext context = qpid("b", PULL);
+        Queue queue = context.createQueue("far.released");
+        send(context, queue, 0, 2);
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        context.createConsumer(queue).setMessageListener(message -> {
+            if (!isFirst(message)) passed.complete(null);
+            else if (!passed.isDone()) throw new IllegalStateException("poison");
+        });
+
+        ShardedCluster.get(passed);
+    }
+
+    private static boolean isFirst(Message message) {
+        try {
+            return message.getBody(String.class).equals("0");
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test

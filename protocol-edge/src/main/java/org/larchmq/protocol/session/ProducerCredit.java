@@ -19,7 +19,8 @@ import org.larchmq.protocol.message.Address;
  * gets none. No message is ever held back here, so a waiting producer takes no memory and delays nothing else on its connection.
  *
  * <p>An anonymous producer has an allowance for each destination that it uses, but one credit for all of them. A message can thus
- * overdraw an allowance, and the producer then gets no more credit until that destination has granted some.
+ * overdraw an allowance, and the producer then gets no more credit until that destination has granted some. The same holds
+ * for a message that names another destination than its producer's target.
  */
 @NullMarked
 public final class ProducerCredit {
@@ -39,10 +40,13 @@ public final class ProducerCredit {
     private final BrokerChannel channel;
     private final SendQueue sends;
     private final Runnable increased;
-    private final boolean isAnonymous;
+    /** Null for an anonymous producer. */
+    private final @Nullable Allowance target;
+
     private final Map<Address, Allowance> allowances = new LinkedHashMap<>(2, 0.75f, true);
     private @Nullable Allowance latest;
     private @Nullable Runnable started;
+    private int arriving;
     private int overdrawn;
     private boolean knowsOfLimit;
     private boolean isClosed;
@@ -51,15 +55,14 @@ public final class ProducerCredit {
         this.channel = channel;
         this.sends = sends;
         this.increased = increased;
-        this.isAnonymous = to == null;
-        if (to != null) latest = new Allowance(to);
+        this.target = to == null ? null : new Allowance(to);
     }
 
     /** Calls back when the first credit is known. That can be none. Reads may be paused meanwhile. */
     public void start(Runnable done) {
-        if (latest != null) {
+        if (target != null) {
             started = done;
-            latest.ask();
+            target.ask();
             return;
         }
         var request = new CreditRequest(MAX_MESSAGES, 0, 0);
@@ -75,10 +78,17 @@ public final class ProducerCredit {
 
     /** How many messages the producer may have credit for now, including the credit that it already has. */
     public int available() {
-        int messages = latest == null ? 0 : Math.max(0, latest.messages);
-        if (!isAnonymous) return messages;
         if (overdrawn > 0) return 0;
-        return knowsOfLimit ? Math.max(1, Math.min(messages, MAX_ANONYMOUS_MESSAGES)) : MAX_MESSAGES;
+        int messages;
+        if (target != null) messages = target.messages;
+        else if (!knowsOfLimit) messages = MAX_MESSAGES;
+        else messages = latest == null ? 1 : Math.max(1, Math.min(latest.messages, MAX_ANONYMOUS_MESSAGES));
+        return Math.max(0, messages - arriving);
+    }
+
+    /** Counts messages that have taken the producer's credit, and are not yet passed to {@link #use}. */
+    public void countArriving(int messages) {
+        arriving += messages;
     }
 
     /**
@@ -90,7 +100,7 @@ public final class ProducerCredit {
      * @param isTransacted a transaction's sends are confirmed at once, because its commit must not wait
      */
     public Consumer<Answer> use(Address to, boolean isTransacted, Consumer<Answer> done) {
-        Allowance allowance = latest != null && (!isAnonymous || latest.to.equals(to)) ? latest : allowanceFor(to);
+        Allowance allowance = target != null && target.to.equals(to) ? target : allowanceFor(to);
         latest = allowance;
         allowance.use();
         if (allowance.hasBeenGranted || isTransacted) return done;
@@ -101,6 +111,7 @@ public final class ProducerCredit {
     }
 
     private Allowance allowanceFor(Address to) {
+        if (latest != null && latest.to.equals(to)) return latest;
         Iterator<Allowance> oldest = allowances.values().iterator();
         while (allowances.size() >= MAX_DESTINATIONS && oldest.hasNext()) {
             if (oldest.next().messages >= 0) oldest.remove();
@@ -151,13 +162,13 @@ public final class ProducerCredit {
             isAsking = true;
             long now = System.nanoTime();
             int unused = Math.max(0, messages);
-            int target = (int) Math.min(MAX_MESSAGES, Math.max(INITIAL_MESSAGES, 2L * usedInPeriod));
+            int wanted = (int) Math.min(MAX_MESSAGES, Math.max(INITIAL_MESSAGES, 2L * usedInPeriod));
             if (now - periodStartNanos > PACE_PERIOD_NANOS) {
-                if (now - periodStartNanos > 2 * PACE_PERIOD_NANOS) target = INITIAL_MESSAGES;
+                if (now - periodStartNanos > 2 * PACE_PERIOD_NANOS) wanted = INITIAL_MESSAGES;
                 periodStartNanos = now;
                 usedInPeriod = 0;
             }
-            var request = new CreditRequest(Math.max(0, target - unused), unused, waitedMillis(now));
+            var request = new CreditRequest(Math.max(0, wanted - unused), unused, waitedMillis(now));
             sends.requestCredit(to, request, started != null, answer -> answered(answer, unused));
         }
 
@@ -175,7 +186,7 @@ public final class ProducerCredit {
                     : Math.max(0, INITIAL_MESSAGES - unusedThen);
             if (granted > 0) add(granted);
             askAtMessages = Math.max(0, messages / 2);
-            boolean isStopped = isAnonymous ? messages < 0 : messages <= 0;
+            boolean isStopped = messages < 0 || (messages == 0 && this == target);
             if (isStopped && (granted > 0 || unusedThen > 0)) ask();
             else if (isStopped) poll();
             Runnable first = started;

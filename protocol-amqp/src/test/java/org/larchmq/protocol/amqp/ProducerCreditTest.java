@@ -1,0 +1,224 @@
+package org.larchmq.protocol.amqp;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.JmsSendTimedOutException;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Properties;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.larchmq.broker.ShardedCluster;
+import org.larchmq.broker.administration.Administrator;
+
+/** A full destination withholds link credit, and rejects nothing that was sent within it. */
+class ProducerCreditTest extends AmqpBroker {
+    private static Administrator administrator() {
+        return broker.inspection().administrator().orElseThrow();
+    }
+
+    private void set(String setting, String value) {
+        ShardedCluster.get(administrator().submit(admin -> admin.changes().set("queue://" + name, setting, value)));
+    }
+
+    private long backlog() {
+        return ShardedCluster.get(administrator()
+                .submit(admin -> CompletableFuture.completedFuture(
+                        admin.listings().destination(false, name).unsettled())));
+    }
+
+    private void fill(int count) {
+        JMSContext context = larch("");
+        for (int i = 0; i < count; i++) context.createProducer().send(context.createQueue(name), "filler");
+    }
+
+    private Connection connect(String options) throws JMSException {
+        Connection connection =
+                closeLater(new JmsConnectionFactory("amqp://127.0.0.1:" + port() + options).createConnection());
+        connection.start();
+        return connection;
+    }
+
+    /** Sends the texts prefix0, prefix1 and so on from another thread. */
+    private Future<?> sendAll(Connection connection, boolean isAnonymous, String prefix, int count)
+            throws JMSException {
+        Session session = connection.createSession();
+        Queue queue = session.createQueue(name);
+        MessageProducer producer = session.createProducer(isAnonymous ? null : queue);
+        FutureTask<?> task = new FutureTask<>(() -> {
+            for (int i = 0; i < count; i++) {
+                if (isAnonymous) producer.send(queue, session.createTextMessage(prefix + i));
+                else producer.send(session.createTextMessage(prefix + i));
+            }
+            return null;
+        });
+        new Thread(task).start();
+        return task;
+    }
+
+    private List<String> receive(Connection connection, int count, long maxBacklog) throws JMSException {
+        Session session = connection.createSession();
+        var consumer = session.createConsumer(session.createQueue(name));
+        List<String> texts = new ArrayList<>();
+        while (texts.size() < count) {
+            assertThat(backlog()).isLessThanOrEqualTo(maxBacklog);
+            texts.add(consumer.receive(SOON).getBody(String.class));
+        }
+        return texts;
+    }
+
+    private static List<String> texts(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?jms.forceAsyncSend=true", "?jms.presettlePolicy.presettleProducers=true"})
+    void aProducerWaitsAtTheLimitForAConsumerOnItsOwnConnection(String options) throws Exception {
+        set("limit.messages", "20");
+        Connection connection = connect(options);
+        Future<?> sending = sendAll(connection, false, "m", 60);
+        ShardedCluster.await("the queue is full", () -> backlog() == 20);
+
+        assertThat(receive(connection, 60, 20)).isEqualTo(texts("m", 60));
+        sending.get(SOON, MILLISECONDS);
+    }
+
+    @Test
+    void activeProducersShareTheSpaceBesideIdleOnes() throws Exception {
+        set("limit.messages", "10");
+        Session idle = connect("").createSession();
+        for (int i = 0; i < 5; i++) idle.createProducer(idle.createQueue(name));
+        for (String prefix : List.of("a", "b")) sendAll(connect(""), false, prefix, 30);
+        sendAll(connect(""), true, "c", 30);
+
+        List<String> received = receive(connect(""), 90, 20);
+        for (String prefix : List.of("a", "b", "c"))
+            assertThat(received).filteredOn(text -> text.startsWith(prefix)).isEqualTo(texts(prefix, 30));
+    }
+
+    @Test
+    void aSendToAFullQueueTimesOutAndIsNotStored() throws Exception {
+        set("limit.messages", "2");
+        fill(2);
+        Session session = connect("?jms.sendTimeout=100").createSession();
+        MessageProducer producer = session.createProducer(session.createQueue(name));
+
+        assertThatThrownBy(() -> producer.send(session.createMessage())).isInstanceOf(JmsSendTimedOutException.class);
+        assertThat(backlog()).isEqualTo(2);
+    }
+
+    @Test
+    void aLimitThatIsSetLaterRejectsNothing() throws Exception {
+        Session session = connect("").createSession();
+        MessageProducer producer = session.createProducer(session.createQueue(name));
+        set("limit.messages", "1");
+        for (int i = 0; i < 5; i++) producer.send(session.createMessage());
+
+        assertThat(backlog()).isEqualTo(5);
+    }
+
+    @Test
+    void aTransactionThatIsLargerThanTheLimitCommits() {
+        set("limit.messages", "3");
+        JMSContext context = qpid("", JMSContext.SESSION_TRANSACTED);
+        for (int i = 0; i < 30; i++) context.createProducer().send(context.createQueue(name), "m");
+        context.commit();
+
+        assertThat(backlog()).isEqualTo(30);
+    }
+
+    @Test
+    void largeMessagesExceedAByteLimitByOneAtMost() throws Exception {
+        set("limit.bytes", "1MiB");
+        Connection connection = connect("?jms.forceAsyncSend=true");
+        String prefix = "x".repeat(400_000);
+        sendAll(connection, false, prefix, 8);
+        ShardedCluster.await("the queue is full", () -> backlog() == 3);
+
+        assertThat(receive(connection, 8, 3).equals(texts(prefix, 8))).isTrue();
+    }
+
+    @Test
+    void anAnonymousProducerThatHasExactlyFilledAQueueStillReachesOthers() {
+        set("limit.messages", "3");
+        JMSContext context = qpid();
+        for (int i = 0; i < 3; i++) context.createProducer().send(context.createQueue(name), "m");
+        Queue other = context.createQueue(name + "-other");
+        context.createProducer().send(other, "passes");
+
+        JMSConsumer consumer = context.createConsumer(other);
+        assertThat(consumer.receiveBody(String.class, SOON)).isEqualTo("passes");
+    }
+
+    @Test
+    void aNewAnonymousLinkGetsNeitherOutcomeNorCreditWhileItsDestinationIsFull() throws Exception {
+        set("limit.messages", "1");
+        fill(1);
+        RawClient client = closeLater(new RawClient(port()).open());
+        client.send(RawClient.sender(0, null));
+        assertThat(client.expect(Flow.class).getLinkCredit()).isOne();
+        client.send(client.transfer(0), RawClient.encode(new Properties().setTo(name), new AmqpValue<>("over")));
+        ShardedCluster.await("it is stored", () -> backlog() == 2);
+        client.send(RawClient.receiver(1, name + "-other"));
+        assertThat(client.read()).isInstanceOf(Attach.class);
+
+        set("limit.messages", "10");
+        assertThat(List.of(client.read(), client.read()))
+                .anyMatch(frame -> frame instanceof Flow flow && flow.getLinkCredit() > 0)
+                .anyMatch(frame -> frame instanceof Disposition outcome && outcome.getState() instanceof Accepted);
+    }
+
+    /** The attach pauses reads, so its credit must not wait for a message that is still being read. */
+    @Test
+    void aLinkAttachesWhileALargeMessageWaitsForAnother() throws Exception {
+        RawClient client = closeLater(new RawClient(port()).open());
+        byte[] large = RawClient.encode(new AmqpValue<>("x".repeat(480_000)));
+        for (int handle = 0; handle < 2; handle++) {
+            client.send(RawClient.sender(handle, name));
+            client.expect(Flow.class);
+            var transfer = client.transfer(handle);
+            int end = handle == 0 ? 420_000 : large.length; // the first one stays incomplete
+            for (int at = 0; at < end; at += 60_000) {
+                int to = Math.min(at + 60_000, large.length);
+                client.send(transfer.setMore(to < large.length), Arrays.copyOfRange(large, at, to));
+            }
+        }
+        client.send(RawClient.sender(2, name));
+
+        assertThat(client.expect(Flow.class).getHandle()).isEqualTo(2);
+    }
+
+    @Test
+    void aWaitingLinkDetaches() throws Exception {
+        set("limit.messages", "1");
+        fill(1);
+        RawClient client = closeLater(new RawClient(port()).open());
+        client.send(RawClient.sender(0, name));
+        client.send(new Detach().setHandle(0).setClosed(true));
+
+        assertThat(client.read()).isInstanceOf(Attach.class);
+        assertThat(client.read()).isInstanceOf(Detach.class);
+    }
+}
