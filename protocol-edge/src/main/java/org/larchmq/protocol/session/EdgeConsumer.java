@@ -181,7 +181,7 @@ public final class EdgeConsumer {
         if (listener.declines(next.message)) {
             takeFirst();
             next.body.close();
-            next.delivery.release();
+            next.delivery.releasePaced(); // or it would come back at once, ahead of the messages that this consumer takes
             return true;
         }
         try {
