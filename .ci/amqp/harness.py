@@ -15,6 +15,7 @@ SAMPLES = ROOT / "samples/amqp"
 BUILD = SAMPLES / "target"
 PASSWORD = os.urandom(12).hex()
 JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+PATIENT = "--set=network.handshakeTimeout=1min"  # the first login of a cold JVM is slow on a busy machine
 CLIENTS = {
     "python": ["/usr/bin/python3", SAMPLES / "orders.py"],
     "node": ["node", SAMPLES / "orders.js"],
@@ -49,9 +50,13 @@ def larchmq(*arguments, **options) -> str:
     return run(HOME / "bin/larchmq", *arguments, **options)
 
 
+def is_stale(target: Path, *sources: Path) -> bool:
+    return not target.exists() or any(target.stat().st_mtime < source.stat().st_mtime for source in sources)
+
+
 def build_clients() -> None:
     def make(target: str, source: Path, *command) -> None:
-        if not (BUILD / target).exists() or (BUILD / target).stat().st_mtime < source.stat().st_mtime:
+        if is_stale(BUILD / target, source):
             run(*command, cwd=SAMPLES)
 
     BUILD.mkdir(exist_ok=True)

@@ -8,7 +8,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "amqp"))
 import harness
-from harness import HOME, JVM, ROOT, run
+from harness import HOME, JVM, ROOT, is_stale, run
 
 SPRING = ROOT / "samples/rocketmq-spring"
 SOURCES = HERE / "src/test/java"
@@ -25,10 +25,6 @@ CLIENTS = {name: java(HERE / name, main_class) for name, main_class in MAIN_CLAS
     "node": ["node", HERE / "check.js"],
     "spring": java(SPRING, "org.larchmq.samples.rocketmq.OrderApplication"),
 }
-
-
-def is_stale(target: Path, *sources: Path) -> bool:
-    return not target.exists() or any(target.stat().st_mtime < source.stat().st_mtime for source in sources)
 
 
 def compile_java(libraries: Path, classes: Path, *sources: Path) -> None:
