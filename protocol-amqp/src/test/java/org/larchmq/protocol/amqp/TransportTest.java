@@ -237,6 +237,39 @@ class TransportTest extends FrameClient {
         client.expect(leaving.getClass());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageThatIsUndeliverableHereGoesToOtherLinksOnly(boolean hasFailed) throws Exception {
+        enqueue("unwanted", "next");
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 1));
+        client.send(outcome(receive("unwanted", 0), new Modified(hasFailed, true)));
+        client.send(client.flow(0, 1, 5));
+        client.send(outcome(receive("next", 0), Accepted.getInstance()));
+        client.send(client.flow(0, 2, 5).setDrain(true));
+        client.expect(Flow.class);
+
+        client.send(receiver(1, name));
+        client.send(client.flow(1, 0, 1));
+        receive("unwanted", hasFailed ? 1 : 0);
+    }
+
+    @Test
+    void aMessageThatWasUndeliverableHereKeepsItsPlace() throws Exception {
+        enqueue("unwanted", "next");
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 1));
+        client.send(outcome(receive("unwanted", 0), new Modified(false, true)));
+        client.send(client.flow(0, 1, 1));
+        receive("next", 0);
+        client.send(new Detach().setHandle(0));
+        client.expect(Detach.class);
+
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 1));
+        receive("unwanted", 0);
+    }
+
     @Test
     void anAttachEchoesOnlyWhatIsInForce() throws Exception {
         Symbol policy = Symbol.valueOf("lifetime-policy");

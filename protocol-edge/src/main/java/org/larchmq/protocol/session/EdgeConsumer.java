@@ -30,6 +30,8 @@ public final class EdgeConsumer {
     /** Keeps an unfit message from spinning in a queue that has no dead letters. */
     private static final long UNFIT_RETRY_MILLIS = 10_000;
 
+    private static final long DECLINED_MILLIS = 500;
+
     /** The protocol's side of a consumer. */
     public interface Listener {
         /**
@@ -47,7 +49,7 @@ public final class EdgeConsumer {
             return true;
         }
 
-        /** True requeues the message for other consumers, without using credit. */
+        /** True leaves the message to other consumers, without using credit. */
         default boolean declines(MessageReader message) {
             return false;
         }
@@ -67,6 +69,7 @@ public final class EdgeConsumer {
     private final Listener listener;
     private final ArrayDeque<Queued> queue = new ArrayDeque<>(2);
     private final Set<EdgeDelivery> unsettled = new LinkedHashSet<>();
+    private final List<EdgeDelivery> declined = new ArrayList<>(0);
     private final Runnable resume = this::resume;
     private int credit;
     /** Credit that the broker has not used yet. */
@@ -77,6 +80,9 @@ public final class EdgeConsumer {
     private long lastReceived;
     private long lastDelivered;
     private long reportedIdleAfter = -1;
+    /** Each message of the last round extends the next one by a millisecond, which bounds the work. */
+    private int lastDeclinedCount;
+
     private @Nullable Runnable drained;
     /** The broker had nothing more when it was last asked. */
     private boolean isExhausted;
@@ -181,7 +187,7 @@ public final class EdgeConsumer {
         if (listener.declines(next.message)) {
             takeFirst();
             next.body.close();
-            next.delivery.releasePaced(); // or it would come back at once, ahead of the messages that this consumer takes
+            setAside(next.delivery);
             return true;
         }
         try {
@@ -203,6 +209,19 @@ public final class EdgeConsumer {
             if (!next.body.isRetained()) next.body.close();
         }
         return true;
+    }
+
+    /** The broker would deliver a declined message again at once, so it is held for a moment while later ones pass. */
+    private void setAside(EdgeDelivery delivery) {
+        unsettled.remove(delivery);
+        if (declined.isEmpty()) channel.schedule(this::requeueDeclined, DECLINED_MILLIS + lastDeclinedCount);
+        declined.add(delivery);
+    }
+
+    private void requeueDeclined() {
+        lastDeclinedCount = declined.size();
+        EdgeDelivery.giveBack(channel, declined, GivenBack.UNSEEN);
+        declined.clear();
     }
 
     private void takeFirst() {
@@ -304,6 +323,7 @@ public final class EdgeConsumer {
     public void close(GivenBack how, Consumer<Answer> done) {
         markClosed();
         channel.request((broker, requestId) -> broker.closeConsumer(requestId, id, lastDelivered), done);
+        requeueDeclined();
         EdgeDelivery.giveBack(
                 channel,
                 new ArrayList<>(unsettled.stream().filter(EdgeDelivery::isRequeuedOnClose).toList()),
@@ -312,6 +332,7 @@ public final class EdgeConsumer {
 
     void sessionEnded(boolean isLost) {
         markClosed();
+        requeueDeclined();
         if (!isLost || unsettled.isEmpty()) return;
         long oldest = unsettled.iterator().next().sequence();
         channel.call(broker -> broker.seen(id, oldest));
