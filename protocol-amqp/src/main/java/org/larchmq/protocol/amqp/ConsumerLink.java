@@ -35,6 +35,7 @@ import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.amqp.message.Addresses;
 import org.larchmq.protocol.amqp.message.OutboundMessage;
+import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.session.DeliveryBody;
 import org.larchmq.protocol.session.EdgeConsumer;
@@ -105,16 +106,35 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
     private void open(SourceRequest wanted) {
         if (wanted.needsClientId()) session.claimClientId(context.containerId());
         request = wanted;
-        Consumer<Answer> opened = attachStep(answer -> {
+        Consumer<Answer> complete = attachStep(answer -> {
             local.setSource(wanted.echo());
             attached();
         });
+        Consumer<Answer> opened = wanted.source().kind().isTemporary() ? detectLock(wanted, complete) : complete;
         // a group's next message waits for its predecessor's outcome, which would stall a client that acknowledges in
         // batches
         Handling handling = context.isQpidJms() ? Handling.ACKNOWLEDGED : Handling.LENT;
         consumer = wanted.isBrowser()
                 ? session.browse(wanted.source(), this, opened)
                 : session.consume(wanted.source(), wanted.terms(), handling, this, opened);
+    }
+
+    /** The core has one error for a temporary destination that is missing and for that of another connection. */
+    private Consumer<Answer> detectLock(SourceRequest wanted, Consumer<Answer> done) {
+        Address address = new Address(wanted.source().kind(), wanted.source().name());
+        return answer -> {
+            if (!(answer instanceof Answer.Refused refused) || refused.code() != ErrorCode.INVALID_DESTINATION) {
+                done.accept(answer);
+                return;
+            }
+            session.open(address, probe -> {
+                session.release(address);
+                done.accept(
+                        probe instanceof Answer.Opened
+                                ? new Answer.Refused(ErrorCode.DESTINATION_IN_USE, refused.why())
+                                : refused);
+            });
+        };
     }
 
     private boolean isPresettled() {

@@ -7,6 +7,7 @@ import static org.larchmq.protocol.amqp.RawClient.outcome;
 import static org.larchmq.protocol.amqp.RawClient.receiver;
 import static org.larchmq.protocol.amqp.RawClient.sender;
 
+import jakarta.jms.TemporaryQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -268,6 +269,16 @@ class TransportTest extends FrameClient {
         client.send(receiver(0, name));
         client.send(client.flow(0, 0, 1));
         receive("unwanted", 0);
+    }
+
+    @Test
+    void aTemporaryQueueIsLockedForOtherConnectionsUntilItIsGone() throws Exception {
+        TemporaryQueue queue = jms.createTemporaryQueue();
+        client.send(receiver(0, queue.getQueueName()));
+        assertThat(linkError()).isEqualTo("amqp:resource-locked");
+        queue.delete();
+        client.send(receiver(1, queue.getQueueName()));
+        assertThat(linkError()).isEqualTo("amqp:not-found");
     }
 
     @Test
