@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Several sessions, links and transactions on one connection, against {@link ConnectionModel}. */
 class ConnectionModelTest extends AmqpBroker {
     @Test
+    @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
     void everyMessageEndsWhereTheModelSays() throws Exception {
         JMSContext jms = larch("");
         Set<String> events = new TreeSet<>();

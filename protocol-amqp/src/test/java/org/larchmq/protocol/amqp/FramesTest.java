@@ -41,6 +41,7 @@ import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.message.DeliveryProperties;
@@ -309,6 +310,7 @@ class FramesTest extends FrameClient {
     }
 
     @Test
+    @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
     void corruptConversationsEndOnlyTheirConnections() throws Exception {
         var conversation = new ByteArrayOutputStream();
         for (Object performative : List.of(
