@@ -144,11 +144,11 @@ abstract class AmqpLink {
         sendDetach(new Detach().setClosed(true).setError(why));
     }
 
-    final void remotelyDetached(boolean isClosed) {
+    final void remotelyDetached(Detach detach) {
         if (isEnded) return;
         context.connection().pauseReads();
-        end(isClosed ? Ending.CLOSED : Ending.DETACHED, answer -> {
-            Detach reply = new Detach().setClosed(isClosed);
+        end(Ending.of(detach), answer -> {
+            Detach reply = new Detach().setClosed(detach.getClosed());
             if (answer instanceof Answer.Refused refused) reply.setError(Errors.condition(refused));
             sendDetach(reply);
             context.connection().resumeReads();

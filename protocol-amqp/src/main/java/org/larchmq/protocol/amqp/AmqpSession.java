@@ -148,7 +148,7 @@ final class AmqpSession {
         links.remove(detach.getHandle());
         linksByName.remove(link.name(), link);
         context.budget().refund(link);
-        link.remotelyDetached(detach.getClosed());
+        link.remotelyDetached(detach);
     }
 
     /** The reply follows the answers to what the session has sent, and confirms its acknowledgements. */

@@ -169,7 +169,8 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         credit.update(flow);
         // a drain that adds credit pulls messages for the application; any other one stops the link
         lastPrefetchedId = credit.remaining() > before ? lastDeliveryId : Long.MAX_VALUE;
-        owesEcho |= flow.getEcho();
+        // go-amqp drains by withdrawing its credit, and waits for the reply
+        owesEcho |= flow.getEcho() || (flow.getDrain() && flow.getLinkCredit() == 0);
         applyCredit();
     }
 
@@ -348,9 +349,15 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         ConsumerRequest.Terms terms = requireNonNull(request).terms();
         consumer.close(
                 isUnseen ? GivenBack.UNSEEN : GivenBack.MAYBE_SEEN,
-                how != Ending.CLOSED || !terms.durable()
-                        ? done
-                        : closed -> session.request(
-                                (broker, id) -> broker.unsubscribe(id, terms.name(), terms.global()), done));
+                how == Ending.CLOSED && terms.durable() ? closed -> unsubscribe(terms, done) : done);
+    }
+
+    /** A link with a source only leaves a shared subscription that others still use. One without is a request to delete it. */
+    private void unsubscribe(ConsumerRequest.Terms terms, Consumer<Answer> done) {
+        boolean isMember = terms.shared() && remote.hasSource();
+        session.request((broker, id) -> broker.unsubscribe(id, terms.name(), terms.global()), answer -> {
+            boolean isInUse = answer instanceof Answer.Refused why && why.code() == ErrorCode.SUBSCRIPTION_IN_USE;
+            done.accept(isMember && isInUse ? Answer.DONE : answer);
+        });
     }
 }

@@ -97,6 +97,7 @@ final class ConnectionModel {
         long arrivingId;
         long deliveryCount;
         long deliveryLimit;
+        int drainsWithoutCredit;
         boolean hasLeft;
         Message sending;
         long sendingId;
@@ -230,9 +231,11 @@ final class ConnectionModel {
         // a lower limit binds the broker only once it has read it
         link.deliveryLimit = Math.max(link.deliveryLimit, link.deliveryCount + credit);
         link.session.transferLimit = Math.max(link.session.transferLimit, link.session.transfersRead + window);
+        boolean drain = random.nextInt(4) == 0;
+        if (drain && credit == 0) link.drainsWithoutCredit++;
         client.send(client.flow(link.handle, (int) link.deliveryCount, credit)
                 .setIncomingWindow(window)
-                .setDrain(random.nextInt(4) == 0));
+                .setDrain(drain));
         if (random.nextInt(3) > 0) return;
         long readBefore = link.session.transfersRead;
         catchUp();
@@ -387,6 +390,10 @@ final class ConnectionModel {
 
     private void drained(Link link, Flow flow) {
         if (!link.receives) return;
+        if (flow.getDeliveryCount() == link.deliveryCount) {
+            assertThat(link.drainsWithoutCredit--).as("a flow that was asked for").isPositive();
+            return;
+        }
         assertThat(flow.getLinkCredit()).isZero();
         assertThat(flow.getDeliveryCount()).isBetween(link.deliveryCount + 1, link.deliveryLimit);
         link.deliveryCount = flow.getDeliveryCount();

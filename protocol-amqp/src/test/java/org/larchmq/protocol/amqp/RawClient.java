@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
@@ -111,6 +112,15 @@ final class RawClient implements AutoCloseable {
         if (performative instanceof Begin) sessions.remove(channel);
         if (performative instanceof Transfer) counts(channel).transfersSent++;
         write(ByteBuffer.wrap(frame(performative, bytes)).putShort(6, (short) channel).array());
+    }
+
+    /** Cuts a message into transfers. */
+    void sendInFrames(Transfer first, byte[] message, boolean isUnfinished) throws IOException {
+        for (int from = 0, to; from < message.length; from = to) {
+            to = Math.min(from + 60_000, message.length);
+            Transfer transfer = from == 0 ? first : new Transfer().setHandle(first.getHandle());
+            send(transfer.setMore(to < message.length || isUnfinished), Arrays.copyOfRange(message, from, to));
+        }
     }
 
     static Attach sender(int handle, String address) {

@@ -10,6 +10,7 @@ import static org.larchmq.protocol.amqp.RawClient.sender;
 import jakarta.jms.TemporaryQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,9 +33,11 @@ import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.End;
+import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
+import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +196,73 @@ class TransportTest extends FrameClient {
         client.send(client.flow(0, 0, 1).setDeliveryCount(0xFFFF_FFFFL).setEcho(true)); // overtaken by both
         Flow state = client.expect(Flow.class);
         assertThat(List.of(state.getDeliveryCount(), state.getLinkCredit())).containsExactly(1L, 0L);
+    }
+
+    /** go-amqp drains in this way, and waits for the reply. */
+    @Test
+    void aDrainThatGrantsNoCreditIsAnswered() throws Exception {
+        enqueue("one");
+        client.send(receiver(0, name));
+        client.send(client.flow(0, 0, 10));
+        receive("one", 0);
+        client.send(client.flow(0, 1, 0).setDrain(true));
+        Flow state = client.expect(Flow.class);
+        assertThat(state.getDrain()).isTrue();
+        assertThat(List.of(state.getDeliveryCount(), state.getLinkCredit())).containsExactly(1L, 0L);
+    }
+
+    private Attach subscriber(int handle, Symbol... capabilities) {
+        return receiver(handle, null)
+                .setName(name + "|" + handle)
+                .setSource(new Source()
+                        .setAddress("topic://" + name)
+                        .setDurable(TerminusDurability.CONFIGURATION)
+                        .setCapabilities(capabilities));
+    }
+
+    @Test
+    void aLinkThatIsClosedWithAnErrorKeepsItsSubscription() throws Exception {
+        client.send(subscriber(0, Capabilities.SHARED, Capabilities.GLOBAL));
+        client.expect(Attach.class);
+        jms.createProducer().send(jms.createTopic(name), "backlog");
+        client.send(new Detach().setHandle(0).setClosed(true).setError(new ErrorCondition("amqp:decode-error", "")));
+        assertThat(client.expect(Detach.class).getClosed()).isTrue();
+
+        client.send(subscriber(0, Capabilities.SHARED, Capabilities.GLOBAL));
+        client.send(client.flow(0, 0, 1));
+        receive("backlog", 0);
+    }
+
+    @Test
+    void aMemberLeavesASharedSubscriptionWithoutAnErrorButCannotDeleteIt() throws Exception {
+        for (int handle = 0; handle < 2; handle++)
+            client.send(subscriber(handle, Capabilities.SHARED, Capabilities.GLOBAL));
+        client.send(new Detach().setHandle(0).setClosed(true));
+        assertThat(client.expect(Detach.class).getError()).isNull();
+
+        Attach lookup = new Attach().setName(name + "|global").setHandle(0).setRole(Role.RECEIVER);
+        client.send(lookup);
+        client.send(new Detach().setHandle(0).setClosed(true));
+        assertThat(linkError()).isEqualTo("amqp:resource-locked");
+
+        client.send(new Detach().setHandle(1).setClosed(true));
+        assertThat(client.expect(Detach.class).getError()).isNull();
+        client.send(lookup);
+        assertThat(linkError()).isEqualTo("amqp:not-found");
+    }
+
+    @Test
+    void aCloseWaitsForMessagesBehindAnUnfinishedLargeOne() throws Exception {
+        client.send(sender(0, name));
+        client.send(sender(1, name));
+        byte[] large = text("x".repeat(600_000));
+        client.sendInFrames(client.transfer(0), Arrays.copyOf(large, 590_000), true);
+        for (int i = 0; i < 3; i++) client.sendInFrames(client.transfer(1), large, false);
+        client.send(client.transfer(1), text("small"));
+        client.send(new Close());
+
+        for (int i = 0; i < 4; i++) assertThat(result()).isEqualTo(Accepted.getInstance());
+        client.expect(Close.class);
     }
 
     @Test

@@ -204,10 +204,15 @@ public final class EdgeSession {
         request((broker, requestId) -> broker.acknowledge(requestId, new Deliveries()), done);
     }
 
-    /** Like {@link #sync}, as the session's last request. Other shards have then taken its messages and freed its client id. */
+    /**
+     * Like {@link #sync}, as the session's last request. All of its sends are then answered, and other shards have freed its client
+     * id. Abort unfinished uploads first.
+     */
     public void leave(Consumer<Answer> done) {
-        if (channel.router() == null) sync(done);
-        else sends.whenIdle(() -> request(BrokerSession::leave, done));
+        sends.whenAllAnswered(() -> {
+            if (channel.router() == null) sync(done);
+            else request(BrokerSession::leave, done);
+        });
     }
 
     // ---- the rest

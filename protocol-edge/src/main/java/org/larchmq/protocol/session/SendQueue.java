@@ -227,6 +227,12 @@ final class SendQueue {
         notifyIfIdle();
     }
 
+    /** Like {@link #whenIdle}, but also awaits the messages that wait for the upload slot. No upload may remain unfinished. */
+    void whenAllAnswered(Runnable task) {
+        if (isIdle() && waiting.stream().noneMatch(Send.class::isInstance)) task.run();
+        else awaitingIdle.add(() -> whenAllAnswered(task));
+    }
+
     private void notifyIfIdle() {
         if (awaitingIdle.isEmpty() || !isIdle()) return;
         awaitingIdle.forEach(channel::later);
