@@ -82,7 +82,7 @@ final class InboundHeaders {
                 case JmsMapping.ROUTING_TYPE -> routingType = entries.scalar();
                 case JmsMapping.DESTINATION_KIND -> destinationKind = permanentKind(entries.number(key, -1));
                 case JmsMapping.REPLY_TO_KIND -> replyToKind = permanentKind(entries.number(key, -1));
-                case JmsMapping.DELIVERY_TIME -> deliverAt(entries.number(key, 0));
+                case JmsMapping.DELIVERY_TIME, JmsMapping.ENQUEUE_TIME -> deliverAt(entries.number(key, 0));
                 case JmsMapping.DELIVERY_DELAY -> deliverAt(after(entries.number(key, 0)));
                 default -> entries.raw();
             }

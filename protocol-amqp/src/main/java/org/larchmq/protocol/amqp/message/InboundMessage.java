@@ -35,8 +35,10 @@ public final class InboundMessage {
     private final Consumer<ByteBuffer> sink;
     private final ByteWriter dataSizes = new ByteWriter(0);
     private final ByteWriter tail = new ByteWriter(0);
+    private @Nullable ByteBuffer footer;
     private @Nullable ByteWriter pending;
     private @Nullable SectionType previous;
+    private boolean hasBody;
     private BodyForm form = BodyForm.NONE;
     private int bodyType = -1;
     private int metadataBytes;
@@ -85,7 +87,8 @@ public final class InboundMessage {
     private boolean readSection(ByteBuffer in, boolean isLast) {
         AmqpReader reader = new AmqpReader(in);
         SectionType type = reader.section();
-        type.checkFollows(previous);
+        // rhea writes the footer before the body
+        if (previous != SectionType.FOOTER || hasBody || !type.isBody()) type.checkFollows(previous);
         if (!type.isBody() || reader.isNull()) {
             if (!readMetadata(in, reader, type)) return false;
         } else if (type == SectionType.DATA
@@ -100,6 +103,7 @@ public final class InboundMessage {
             return false;
         }
         previous = type;
+        hasBody |= type.isBody();
         return true;
     }
 
@@ -114,8 +118,10 @@ public final class InboundMessage {
         metadataBytes += (int) size;
         ByteBuffer section = ByteBuffer.allocate((int) size);
         in.get(section.array());
-        if (type.isBody() || type == SectionType.FOOTER) AmqpWriter.append(tail, section);
-        else headers.read(section);
+        if (type.isBody()) AmqpWriter.append(tail, section);
+        else if (type != SectionType.FOOTER) headers.read(section);
+        else if (footer == null) footer = section;
+        else throw ProtocolException.malformed("a message has two footers");
         return true;
     }
 
@@ -216,6 +222,7 @@ public final class InboundMessage {
             if (bodyType == MessageLayout.BODY_TEXT || bodyType == MessageLayout.BODY_OBJECT)
                 headers.builder().nullBody();
         }
+        if (footer != null) AmqpWriter.append(tail, footer);
         headers.attachOriginal(form, dataSizes.toByteBuffer(), tail.toByteBuffer());
         return headers.builder().bodyType(bodyType);
     }

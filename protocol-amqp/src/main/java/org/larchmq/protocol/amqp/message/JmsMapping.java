@@ -16,6 +16,9 @@ final class JmsMapping {
 
     static final String DELIVERY_TIME = "x-opt-delivery-time";
     static final String DELIVERY_DELAY = "x-opt-delivery-delay";
+
+    /** Azure Service Bus's name for the delivery time. */
+    static final String ENQUEUE_TIME = "x-opt-scheduled-enqueue-time";
     static final String JAVA_OBJECT = "application/x-java-serialized-object";
 
     static final String GROUP_SEQUENCE = "JMSXGroupSeq";

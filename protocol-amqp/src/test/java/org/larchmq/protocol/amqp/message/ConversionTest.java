@@ -144,6 +144,40 @@ class ConversionTest {
             assertThat(normalized(deliver(store(amqp, frameBytes), null))).isEqualTo(normalized(amqp));
     }
 
+    static Stream<Object> bodies() {
+        return Stream.of(
+                new AmqpValue<>("text"),
+                new AmqpValue<>(null),
+                new Data(new byte[300]),
+                new AmqpValue<>(Map.of("a", 1L)),
+                new AmqpValue<>(FOREIGN_TYPES),
+                new AmqpValue<>(List.of(List.of(1))));
+    }
+
+    /** rhea writes its sections in this order. */
+    @ParameterizedTest
+    @MethodSource("bodies")
+    void aFooterBeforeTheBodyIsMovedBehindIt(Object body) {
+        Footer footer = new Footer(Map.of(Symbol.valueOf("x-opt-sum"), 1));
+        byte[] amqp = encode(footer, body);
+        for (int frameBytes = 1; frameBytes <= amqp.length; frameBytes++)
+            assertThat(normalized(deliver(store(amqp, frameBytes), null))).isEqualTo(normalized(encode(body, footer)));
+        assertThatThrownBy(() -> read(body, footer, body)).hasMessageContaining("must not follow");
+    }
+
+    @Test
+    void aSecondFooterIsRefused() {
+        Footer footer = new Footer(Map.of());
+        assertThatThrownBy(() -> read(footer, new AmqpValue<>("text"), footer)).hasMessageContaining("two footers");
+    }
+
+    @Test
+    void theScheduleOfServiceBusIsApplied() {
+        var schedule = Map.<Symbol, Object>of(Symbol.valueOf("x-opt-scheduled-enqueue-time"), new Date(2 * NOW));
+        assertThat(read(new MessageAnnotations(schedule)).stored().deliveryTimeMillis())
+                .isEqualTo(2 * NOW);
+    }
+
     @Test
     void typesThatJmsLacksAreWidenedForJmsOnly() {
         Object[] sections = {new ApplicationProperties(FOREIGN_TYPES), new AmqpValue<>(FOREIGN_TYPES)};
