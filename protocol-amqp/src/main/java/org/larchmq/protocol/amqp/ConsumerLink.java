@@ -31,6 +31,7 @@ import org.larchmq.broker.session.ConsumerRequest.Handling;
 import org.larchmq.broker.session.OnReturn;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
 import org.larchmq.message.ErrorCode;
+import org.larchmq.message.MessageLayout;
 import org.larchmq.message.MessageParts;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.protocol.amqp.message.Addresses;
@@ -243,6 +244,11 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
         return new MessageId(message.stored().producerId(), message.stored().sequence());
     }
 
+    /** The next message of a group waits for a transaction's end. */
+    void groupWaitsFor(AmqpTransaction transaction) {
+        context.groupWaits().groupWaits(requireNonNull(request).source().name(), transaction::isOpen);
+    }
+
     /** Keeps a message away from this link (specification 3.4.5). */
     void decline(MessageId message) {
         context.undeliverables().add(token, message);
@@ -274,7 +280,10 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                         ByteBuffer.allocate(Long.BYTES).putLong(held.sequence()).array())
                 .setMessageFormat(0)
                 .setSettled(isPresettled());
-        Settlement settlement = isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored)), id);
+        boolean blocksGroup = !context.isQpidJms()
+                && MessageLayout.isKeyed(stored.stored().buffer(), stored.stored().at());
+        Settlement settlement =
+                isPresettled() ? null : track(new Settlement(this, id, held, idOf(stored), blocksGroup), id);
         if (acquirer != null && acquirer.isOpen() && !isBrowser()) {
             first.setState(new TransactionalState().setTxnId(acquirer.id()));
             if (settlement == null) acquirer.work().acknowledge(held);

@@ -23,4 +23,5 @@ record LinkContext(
         Set<ConsumerLink> blocked,
         UnsettledLimit unsettled,
         Undeliverables undeliverables,
+        GroupWaitWarning groupWaits,
         EndpointBudget budget) {}

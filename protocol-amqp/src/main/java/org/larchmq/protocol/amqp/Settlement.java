@@ -29,6 +29,7 @@ final class Settlement {
     private final long id;
     private final EdgeDelivery held;
     private final MessageId message;
+    private final boolean blocksGroup;
     /** The receiver's first outcome outside a transaction. */
     private @Nullable Outcome outcome;
 
@@ -37,11 +38,12 @@ final class Settlement {
     private boolean isRemotelySettled;
     private boolean isForgotten;
 
-    Settlement(ConsumerLink link, long id, EdgeDelivery held, MessageId message) {
+    Settlement(ConsumerLink link, long id, EdgeDelivery held, MessageId message, boolean blocksGroup) {
         this.link = link;
         this.id = id;
         this.held = held;
         this.message = message;
+        this.blocksGroup = blocksGroup;
     }
 
     /** The receiver has changed the delivery's state, or settled it. */
@@ -91,6 +93,7 @@ final class Settlement {
         lastTransactionId = state.getTxnId();
         Outcome wanted = state.getOutcome();
         held.keepOnClose(true);
+        if (blocksGroup) link.groupWaitsFor(transaction);
         if (wanted instanceof Accepted) transaction.work().acknowledge(held);
         transaction.onCompletion(isCommitted -> {
             isInTransaction = false;
