@@ -95,6 +95,10 @@ const scenarios = {
     for (const field of Object.keys(message)) assert.deepEqual(received[field], message[field]);
   },
 
+  async footerIsAccepted(connection, name) { // rhea writes it before the body
+    assert.equal(await (await sender(connection, queue(name))).put({body: 'tea', footer: {'x-opt-sum': 1}}), 'accepted');
+  },
+
   async largeMessageCrossesSmallFrames(_, name) {
     const connection = await connect({max_frame_size: 4096});
     const content = randomBytes(1_000_000);
