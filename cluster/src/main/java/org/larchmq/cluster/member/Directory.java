@@ -32,6 +32,7 @@ import org.larchmq.store.catalog.DataDirectory;
 import org.larchmq.store.io.Disk;
 import org.larchmq.store.io.DiskFile;
 import org.larchmq.store.io.Randomness;
+import org.larchmq.store.io.StoreException;
 import org.larchmq.store.log.ReplicaLog;
 import org.larchmq.tls.Password;
 import org.larchmq.tls.TlsFiles;
@@ -111,10 +112,16 @@ public final class Directory {
         return new TlsFiles(files[0], files[1], password, files[3], trustPassword);
     }
 
-    /** Remembers that its replica was removed from the cluster: later starts say why. */
+    /** Remembers that its replica was removed from the cluster: later starts say why. A full disk may keep no record. */
     void leaveRemoved(String why) {
-        write(REMOVED, why);
-        place.disk().syncDirectory(MEMBERSHIP);
+        try {
+            write(REMOVED, why);
+            place.disk().syncDirectory(MEMBERSHIP);
+        } catch (StoreException e) {
+            if (!e.error().isPassing()) throw e;
+            // the cluster repeats the reason at the next start; an empty file would hide it
+            if (place.disk().exists(REMOVED)) place.disk().delete(REMOVED);
+        }
     }
 
     /**
