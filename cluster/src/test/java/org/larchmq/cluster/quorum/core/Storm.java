@@ -147,12 +147,18 @@ class Storm {
      */
     private boolean othersAreWhole(SimulatedReplica replica, int butFor) {
         int whole = 0;
+        long start = cluster.replicas.stream()
+                .mapToLong(each -> each.log.startOffset())
+                .max()
+                .orElseThrow();
         for (SimulatedReplica other : cluster.replicas) {
             VoterSet voters = other.log.voters();
             if (voters.size() == 2 || !voters.ids().stream().allMatch(cluster::exists)) return false;
             boolean isWhole =
                     !other.damaged && !other.ballot.repairing() && other.log.flushedOffset() >= cluster.committedEnd;
-            if (other != replica && isWhole) whole++;
+            // a log that ends where the leader's starts cannot be compared with it, and is copied again
+            boolean overlaps = start == 0 || other.log.flushedOffset() > start;
+            if (other != replica && isWhole && overlaps) whole++;
         }
         return whole >= cluster.replicas.size() - 1 - butFor;
     }
