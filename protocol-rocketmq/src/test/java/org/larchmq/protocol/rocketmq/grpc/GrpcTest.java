@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.session.ScheduleRequest.MessageId;
@@ -120,6 +121,7 @@ class GrpcTest extends RocketBroker {
     }
 
     @Test
+    @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
     void damagedRequestsNeverCauseAnInternalError() {
         ProtoWriter system = new ProtoWriter()
                 .string(1, "tag")

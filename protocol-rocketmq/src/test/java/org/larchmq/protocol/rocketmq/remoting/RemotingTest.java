@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.protocol.rocketmq.Mutations;
@@ -176,6 +177,7 @@ class RemotingTest extends RocketBroker {
     }
 
     @Test
+    @Timeout(1800) // for the seeds of the soak; each read has a timeout of its own
     void damagedHeartbeatsAreAnsweredAndKeepTheConnection() {
         Mutations.forEach(
                 client.heartbeat("a || b"),
