@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-protocol-edge</artifactId></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.larchmq</groupId><artifactId>larchmq-jms-provider</artifactId><scope>test</scope></dependency>

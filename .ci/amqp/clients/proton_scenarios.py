@@ -54,6 +54,11 @@ class Capabilities(LinkOption):
         terminus.capabilities.put_object(Array(UNDESCRIBED, Data.SYMBOL, *map(symbol, self.names)))
 
 
+class Priority(LinkOption):
+    def apply(self, link):
+        link.properties = {symbol("priority"): int32(5)}
+
+
 QUEUE, TOPIC = Capabilities("queue"), Capabilities("topic")
 
 
@@ -443,6 +448,18 @@ def option_in_address(client, name):
     if differs("Consumer priority", artemis=False, larchmq=True):
         return expect_remedy(refusal(client.inbox, f"{name}?consumer-priority=5"), "remove")
     expect(client.inbox(f"{name}?consumer-priority=5").take(1), ["tea"])
+
+
+@scenario()
+def priority_in_link_properties(client, name):
+    standby = client.inbox(name, QUEUE)
+    if differs("Consumer priority", artemis=False, larchmq=True):
+        return expect_remedy(refusal(client.inbox, name, QUEUE, Priority()), "remove")
+    preferred = client.inbox(name, QUEUE, Priority())
+    for inbox in standby, preferred:
+        inbox.link.flow(10)
+    client.put(name, QUEUE, "tea", "milk")
+    expect((preferred.take(2), standby.rest()), (["tea", "milk"], []))
 
 
 @scenario(("{0},{0}.copy", "each"), ("/queue/{}", "queue://"), ("/exchanges/{}/key", "topic://"), ("Consumer.A.VirtualTopic.{}", "shared"),

@@ -34,7 +34,7 @@ public final class Backlog {
     private static final long MEASUREMENT_NANOS = 100_000_000;
 
     /** Credit assumes messages of at least this size, because a producer's next message may be larger than its last. */
-    private static final long MIN_CREDITED_BYTES = 64 << 10;
+    static final long MIN_CREDITED_BYTES = 64 << 10;
 
     private final Backlogs room;
     private final Foundation shard;

@@ -39,6 +39,8 @@ public final class Backlogs {
     private int sizeOfNextCleaning = FEW;
     private boolean hasLimits;
     private long settingsSeen = -1;
+    private long leastCapacity;
+    private long leastCapacitySeen = -1;
     private boolean isLookPlanned;
     private boolean isWorking;
     private long nextWarningNanos;
@@ -58,6 +60,17 @@ public final class Backlogs {
                 || policy.isSet(DestinationSettings.LIMIT_BYTES)
                 || policy.isSet(DestinationSettings.LIMIT_AGE);
         return hasLimits;
+    }
+
+    /** How many messages fit within the smallest limit of any destination, at the size that credit assumes. */
+    public long leastCapacity() {
+        if (leastCapacitySeen != shard.state().settings().changes()) {
+            leastCapacitySeen = shard.state().settings().changes();
+            leastCapacity = Math.min(
+                    policy.least(DestinationSettings.LIMIT_MESSAGES),
+                    policy.least(DestinationSettings.LIMIT_BYTES) / Backlog.MIN_CREDITED_BYTES);
+        }
+        return leastCapacity;
     }
 
     /** Looks at the settings soon, once for many changes. */

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.backlog.Backlog;
+import org.larchmq.broker.backlog.Backlogs;
 import org.larchmq.broker.commit.Foundation;
 import org.larchmq.broker.loop.WarningPace;
 import org.larchmq.broker.session.Answer.Granted;
@@ -29,6 +30,11 @@ final class CreditPolicy {
 
     /** Even an idle producer may hold this fraction of its share. */
     private static final int NEGLIGIBLE_PART = 64;
+
+    /** An anonymous producer's first credit is at most this fraction of the smallest limit. */
+    private static final int TOLERATED_PART = 8;
+
+    private static final int MAX_FIRST_CREDIT = 32;
 
     private final CommitLog log;
     private final WarningPace warnings;
@@ -84,6 +90,16 @@ final class CreditPolicy {
         int granted = (int) Math.max(request.unused() == 0 ? 1 : 0, Math.min(most, useful));
         for (Backlog backlog : producer.backlogs) backlog.promise(granted);
         return new Granted(granted);
+    }
+
+    /**
+     * Grants what even the smallest destination can take without much excess. It should be more than one message, because
+     * SmallRye never has more messages in flight than its first credit.
+     */
+    Granted grantForAnyDestination(Account account, Backlogs backlogs) {
+        if (account.hasRate() || log.spacePressure() > 0) return new Granted(1);
+        if (!backlogs.hasLimits()) return Granted.UNLIMITED;
+        return new Granted((int) Math.max(1, Math.min(MAX_FIRST_CREDIT, backlogs.leastCapacity() / TOLERATED_PART)));
     }
 
     private Granted withhold(Producer producer, CreditRequest request, String subject, Supplier<String> reason) {

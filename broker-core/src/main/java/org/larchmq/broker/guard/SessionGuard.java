@@ -216,11 +216,9 @@ public final class SessionGuard {
         return new SendPermit(destination, isOwn);
     }
 
-    /** The first credit of a producer whose destination is not known yet: one message, unless no limit could apply. */
+    /** The first credit of a producer whose destination is not known yet. */
     public Answer.Granted grantForAnyDestination() {
-        boolean isLimited =
-                room.backlogs.hasLimits() || account.hasRate() || shard.log().spacePressure() > 0;
-        return isLimited ? new Answer.Granted(1) : Answer.Granted.UNLIMITED;
+        return room.credit.grantForAnyDestination(account, room.backlogs);
     }
 
     /**

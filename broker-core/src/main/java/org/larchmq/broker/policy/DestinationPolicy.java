@@ -153,6 +153,18 @@ public final class DestinationPolicy {
                 || former != null && (former.rules.sets(setting) || former.ofAll.containsKey(setting));
     }
 
+    /** The least value that a setting has for any destination. Reads all rules. */
+    public long least(DestinationSetting<Long> setting) {
+        return Stream.of(
+                        List.of(configured.ofAll()),
+                        configured.rules().values().values(),
+                        DestinationRules.parse(runTime.values()).values().values())
+                .flatMap(Collection::stream)
+                .mapToLong(values -> setting.read(values.getOrDefault(setting, setting.defaultText())))
+                .min()
+                .orElseThrow();
+    }
+
     /** Takes over what was set at run time. After a single change this reads one rule, after several it reads all. */
     void catchUp() {
         if (changesSeen != runTime.changes()) takeOver();

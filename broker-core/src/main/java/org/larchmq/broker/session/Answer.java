@@ -37,6 +37,8 @@ public sealed interface Answer {
         EXISTS,
         /** The topic does not exist yet, but a wildcard subscription that starts with a literal word matches it. */
         SUBSCRIBED,
+        /** No topic has the name, but it is the pattern of a wildcard subscription. */
+        PATTERN,
         ABSENT
     }
 

@@ -1,6 +1,7 @@
 package org.larchmq.broker.session;
 
 import org.larchmq.message.DeliveryDetails;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -68,6 +69,9 @@ public interface SessionOutput {
 
     /** The broker has ended a consumer. What it holds stays with it until the client closes it or settles that. */
     default void consumerEnded(int consumerId, ErrorCode code, String why) {}
+
+    /** A permanent destination that the session has open was deleted, so its handle is no longer valid. */
+    default void destinationDeleted(DestinationKind kind, String name) {}
 
     /** Pushes the current routes to a session that has called {@link BrokerSession#followRoutes}. */
     default void routes(Routes routes) {}

@@ -73,7 +73,7 @@ public final class DestinationLookup {
 
     private void askForPatterns(List<String> shards, String name, Consumer<Answer> done) {
         queries.ask(shards, new ShardQuery(ShardQuery.Kind.TOPIC, WITH_PATTERNS + name), report -> {
-            if (report.items().contains(Presence.EXISTS.name())) done.accept(Presence.EXISTS);
+            if (report.items().contains(Presence.PATTERN.name())) done.accept(Presence.PATTERN);
             else done.accept(report.items().isEmpty() ? absence(name, report) : Presence.SUBSCRIBED);
         });
     }
@@ -96,7 +96,7 @@ public final class DestinationLookup {
     }
 
     private Presence ofPatterns(String name) {
-        if (state.patterns().find(name) != null) return Presence.EXISTS;
+        if (state.patterns().find(name) != null) return Presence.PATTERN;
         return state.patterns().match(name).stream().anyMatch(DestinationLookup::claimsItsNames)
                 ? Presence.SUBSCRIBED
                 : Presence.ABSENT;

@@ -59,6 +59,12 @@ public final class SessionDestinations {
 
         @Override
         protected void letGo() {
+            Destination deleted = permit.destination();
+            forget();
+            if (!deleted.kind().isTemporary()) client.output().destinationDeleted(deleted.kind(), deleted.name());
+        }
+
+        void forget() {
             opened.remove(permit.destination().id());
             routes.forget(permit.destination());
             lastOpened = null;
@@ -271,7 +277,7 @@ public final class SessionDestinations {
         Handle handle = opened.get(routes.destinationId(number));
         if (!routes.close(number) || handle == null) return;
         topology.holders().remove(handle);
-        handle.letGo();
+        handle.forget();
     }
 
     private void refuse(int requestId, ErrorCode code, String why) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.larchmq.broker.access.UserLimit;
 import org.larchmq.broker.session.Answer;
+import org.larchmq.broker.session.BrokerSession;
 import org.larchmq.broker.session.CreditRequest;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.shard.CapturedLog;
@@ -63,6 +66,27 @@ class CreditPolicyTest extends GuardFixture {
             }
             return sent;
         }
+    }
+
+    /** SmallRye never has more messages in flight than its first credit. */
+    @ParameterizedTest
+    @CsvSource({
+        "limit.messages, 1000000, 32",
+        "limit.messages, 80, 10",
+        "limit.messages, 5, 1",
+        "limit.bytes, 2MiB, 4",
+        "limit.age, 1h, 32"
+    })
+    void firstCreditOfAnAnonymousProducerFollowsTheSmallestLimit(String setting, String value, int credit) {
+        set("queue://large", "limit.messages", "5000000");
+        set("queue://other", setting, value);
+        SimulatedClient client = broker.connect();
+        var request = new CreditRequest(2000, 0, 0);
+        Answer answer = broker.answer(then ->
+                        client.session.requestCredit(client.request(then), BrokerSession.ANY_DESTINATION, request))
+                .answer();
+
+        assertThat(answer).isEqualTo(new Answer.Granted(credit));
     }
 
     private void set(String pattern, String name, String value) {

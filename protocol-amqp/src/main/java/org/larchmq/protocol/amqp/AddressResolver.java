@@ -153,7 +153,7 @@ final class AddressResolver {
             String name = node.name();
             if (answer instanceof Answer.Refused refusal) {
                 refused.accept(refusal);
-            } else if (answer == Presence.EXISTS) {
+            } else if (answer == Presence.EXISTS || (answer == Presence.PATTERN && use != Use.SEND)) {
                 resolved.accept(new Address(kind, name));
             } else if (problem != null) {
                 refused.accept(new Answer.Refused(

@@ -71,7 +71,8 @@ final class AmqpTransaction {
             boolean isCommitted = commit && !(answer instanceof Answer.Refused);
             completions.forEach(completion -> completion.accept(isCommitted));
             if (!isCommitted) rollbacks.forEach(Runnable::run);
-            done.accept(answer);
+            if (isCommitted) work.confirm(() -> done.accept(answer));
+            else done.accept(answer);
         };
         if (commit) work.commit(completed);
         else work.rollback(completed);

@@ -25,23 +25,21 @@ final class ArtemisSelectors {
 
     private ArtemisSelectors() {}
 
-    /**
-     * @param isDurable nothing is translated then: release 0.3 stored such selectors as they were written, and a different text
-     *     would replace the subscription and delete its backlog
-     * @throws ProtocolException INVALID_SELECTOR
-     */
-    static String translate(String selector, boolean isDurable) {
-        return TOKEN.matcher(selector).replaceAll(match -> {
-            String token = match.group();
-            String equivalent = EQUIVALENTS.get(token);
-            if (REMEDIES.containsKey(token)) throw refusal(token, "; " + REMEDIES.get(token));
-            if (equivalent != null && isDurable) throw refusal(token, " in a durable subscription; use " + equivalent);
-            return Matcher.quoteReplacement(equivalent != null ? equivalent : token);
-        });
+    static boolean hasArtemisIdentifier(String selector) {
+        return TOKEN.matcher(selector)
+                .results()
+                .anyMatch(match -> EQUIVALENTS.containsKey(match.group()) || REMEDIES.containsKey(match.group()));
     }
 
-    private static ProtocolException refusal(String identifier, String rest) {
-        return new ProtocolException(
-                ErrorCode.INVALID_SELECTOR, "Artemis's selector identifier " + identifier + " is not supported" + rest);
+    /** @throws ProtocolException INVALID_SELECTOR */
+    static String translate(String selector) {
+        return TOKEN.matcher(selector).replaceAll(match -> {
+            String token = match.group();
+            if (REMEDIES.containsKey(token))
+                throw new ProtocolException(
+                        ErrorCode.INVALID_SELECTOR,
+                        "Artemis's selector identifier " + token + " is not supported; " + REMEDIES.get(token));
+            return Matcher.quoteReplacement(EQUIVALENTS.getOrDefault(token, token));
+        });
     }
 }

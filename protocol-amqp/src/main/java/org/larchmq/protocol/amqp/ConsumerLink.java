@@ -41,10 +41,15 @@ import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.session.DeliveryBody;
 import org.larchmq.protocol.session.EdgeConsumer;
 import org.larchmq.protocol.session.EdgeDelivery;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Delivers the messages of a consumer or browser, one at a time. */
 @NullMarked
 final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerLink.class);
+    private static final List<Symbol> PRIORITIES =
+            List.of(Symbol.valueOf("priority"), Symbol.valueOf("rabbitmq:priority"));
     private static final Symbol TRANSACTION_ID = Symbol.valueOf("txn-id");
     /** The consumer gets more credit than this in steps. */
     private static final int CREDIT_STEP = 1 << 30;
@@ -75,13 +80,15 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
 
     @Override
     void attach() {
+        checkPriority();
         Source source = remote.getSource();
         if (source == null) findSubscription();
         else if (source.isDynamic())
             createTemporary(
                     source.getCapabilities(),
                     source.getDynamicNodeProperties(),
-                    created -> open(SourceRequest.of(remote.getName(), source.setAddress(created.name()), created)));
+                    created -> translateAndOpen(
+                            SourceRequest.of(remote.getName(), source.setAddress(created.name()), created)));
         else resolveSource(source);
     }
 
@@ -91,7 +98,53 @@ final class ConsumerLink extends AmqpLink implements EdgeConsumer.Listener {
                 Addresses.parse(requireNonNullElse(source.getAddress(), ""))
                         .or(Capabilities.kindOf(source.getCapabilities())),
                 isShared ? AddressResolver.Use.SHARE : AddressResolver.Use.RECEIVE,
-                address -> open(SourceRequest.of(remote.getName(), source, address)));
+                address -> translateAndOpen(SourceRequest.of(remote.getName(), source, address)));
+    }
+
+    /** A standby consumer would silently get its share of the messages. */
+    private void checkPriority() {
+        Map<Symbol, Object> properties = requireNonNullElse(remote.getProperties(), Map.of());
+        for (Symbol key : PRIORITIES) {
+            Object priority = properties.get(key);
+            if (priority != null && !priority.toString().equals("0"))
+                throw new ProtocolException(
+                        ErrorCode.UNSUPPORTED,
+                        "consumers have no priorities, and all of them get messages; remove the link property '" + key
+                                + "'");
+        }
+    }
+
+    /**
+     * A durable subscription that was stored with the untranslated selector, as release 0.3 did, keeps it. A different text would
+     * replace the subscription and delete its backlog.
+     */
+    private void translateAndOpen(SourceRequest wanted) {
+        String selector = wanted.source().selector();
+        ConsumerRequest.Terms terms = wanted.terms();
+        if (!terms.durable() || !ArtemisSelectors.hasArtemisIdentifier(selector)) {
+            open(wanted.withTranslatedSelector());
+            return;
+        }
+        if (wanted.needsClientId()) session.claimClientId(context.containerId());
+        Consumer<Answer> step = attachStep(answer -> {
+            if (answer instanceof Answer.SubscriptionFound found
+                    && found.source().selector().equals(selector)) {
+                LOG.warn(
+                        "LMQ227 Subscription '{}' of topic '{}' was created with a selector in which Artemis's"
+                                + " identifiers, such as AMQPriority, are ordinary properties. Remedy: consume its"
+                                + " backlog, delete it and subscribe again",
+                        terms.name(),
+                        found.source().name());
+                open(wanted);
+            } else {
+                open(wanted.withTranslatedSelector());
+            }
+        });
+        session.request((broker, id) -> broker.findSubscription(id, terms.name(), terms.global()), answer -> {
+            boolean isNew =
+                    answer instanceof Answer.Refused refused && refused.code() == ErrorCode.SUBSCRIPTION_UNKNOWN;
+            step.accept(isNew ? Answer.DONE : answer);
+        });
     }
 
     private void findSubscription() {

@@ -24,13 +24,16 @@ final class ForeignAddresses {
             new Syntax("\\?[\\w.-]+=|;\\s*\\{", "has options", "remove them, since none is supported"),
             new Syntax(",", "is a composite destination", "use a link for each destination"),
             new Syntax("^Consumer\\..+\\.VirtualTopic\\.", "is the queue of a virtual topic", SUBSCRIBE),
-            new Syntax("(?i)./subscriptions/.", "is the path of a subscription", SUBSCRIBE),
-            new Syntax("(?i)/\\$deadletterqueue$", "is the path of a dead-letter queue", "receive from DLQ"),
+            new Syntax("(?i)./(subscriptions|consumergroups)/.", "is the path of a subscription", SUBSCRIBE),
+            new Syntax("(?i)/\\$deadletterqueue$|^ActiveMQ\\.DLQ$", "is another broker's dead-letter queue", "receive from DLQ"),
             new Syntax("^/(queues?|topic|exchanges?|amq/queue)/", "is another broker's path", PREFIXES),
-            new Syntax("^(anycast|multicast)://", "has another broker's prefix", PREFIXES),
+            new Syntax("(?i)^(anycast|multicast|queue|topic|dsub)://", "has an unknown or second prefix", PREFIXES),
+            new Syntax("^amq\\.(topic|direct|fanout|match|headers)(/|$)", "is an exchange", PREFIXES),
+            new Syntax("/[#+*>](/|$)", "has a wildcard between slashes", "separate words with dots, as in prices.*"),
             new Syntax("^(temp-(queue|topic)://|/temp-queue/)", "is another broker's temporary name", "use a dynamic terminus"),
             new Syntax(
-                    "^(\\$cbs$|\\$management$|activemq\\.(management|notifications)$|ActiveMQ\\.Advisory\\.)",
+                    "(^|/)\\$management$|^(\\$cbs|/management|activemq\\.(management|notifications))$"
+                            + "|^ActiveMQ\\.(Advisory|Statistics|Scheduler)\\.",
                     "is a management node",
                     "use the HTTP API"));
 

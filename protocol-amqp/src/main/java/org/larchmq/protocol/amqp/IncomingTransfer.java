@@ -104,10 +104,12 @@ final class IncomingTransfer {
     }
 
     /** Returns null if the message goes to the link's target. */
-    private static @Nullable NodeName recipientOf(
+    private @Nullable NodeName recipientOf(
             InboundMessage complete, @Nullable Address target, @Nullable DestinationKind askedKind) {
         if (target != null) {
             DestinationKind wanted = askedKind != null || target.kind().isTemporary() ? null : complete.routingKind();
+            // a bare name may mean another destination now
+            if (askedKind == null && credit.hasLostTarget()) return new NodeName(wanted, target.name());
             return wanted == null || wanted == target.kind() ? null : new NodeName(wanted, target.name());
         }
         NodeName to = complete.to(askedKind);
@@ -134,7 +136,7 @@ final class IncomingTransfer {
         try {
             MessageBuilder builder = complete.finish();
             countAsArrived();
-            Consumer<Answer> paced = credit.use(to, work != null, done);
+            Consumer<Answer> paced = credit.use(to, work, done);
             if (upload != null) context.session().send(to, builder, upload, work, paced);
             else context.session().send(to, builder, requireNonNullElse(wholeBody, NO_BODY), work, paced);
         } catch (ProtocolException e) {

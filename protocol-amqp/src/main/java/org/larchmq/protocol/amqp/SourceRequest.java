@@ -61,8 +61,7 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
                 name, durable, shared, noLocal, shared && Capabilities.has(capabilities, Capabilities.GLOBAL));
         boolean isBrowser = !isTopic && Termini.COPY.equals(remote.getDistributionMode());
         return new SourceRequest(
-                new ConsumerRequest.Source(
-                        address.kind(), address.name(), ArtemisSelectors.translate(selector, durable), true),
+                new ConsumerRequest.Source(address.kind(), address.name(), selector, true),
                 terms,
                 isBrowser,
                 Termini.source(remote, address.kind(), terms, isBrowser, applied));
@@ -105,6 +104,13 @@ record SourceRequest(ConsumerRequest.Source source, ConsumerRequest.Terms terms,
     static String subscriptionName(String linkName) {
         int bar = linkName.indexOf('|');
         return bar < 0 ? linkName : linkName.substring(0, bar);
+    }
+
+    /** @throws ProtocolException INVALID_SELECTOR */
+    SourceRequest withTranslatedSelector() {
+        String selector = ArtemisSelectors.translate(source.selector());
+        return new SourceRequest(
+                new ConsumerRequest.Source(source.kind(), source.name(), selector, true), terms, isBrowser, echo);
     }
 
     boolean needsClientId() {

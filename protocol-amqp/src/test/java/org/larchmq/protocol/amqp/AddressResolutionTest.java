@@ -112,7 +112,22 @@ class AddressResolutionTest extends FrameClient {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%s::billing", "%s?exclusive=true", "%s,b", "/queue/%s", "%s.#.b", "anycast://%s"})
+    @ValueSource(
+            strings = {
+                "%s::billing",
+                "%s?exclusive=true",
+                "%s,b",
+                "/queue/%s",
+                "%s.#.b",
+                "anycast://%s",
+                "TOPIC://%s",
+                "amq.topic/%s",
+                "%s/#",
+                "%s/+/b",
+                "%s/$management",
+                "%s/ConsumerGroups/a/Partitions/0",
+                "ActiveMQ.Statistics.%s"
+            })
     void foreignNameIsRefusedUntilItsDestinationExists(String form) throws IOException {
         name = form.formatted(name);
         assertThat(refusal(receiver(0, name))).contains("larchmq destination create");
@@ -142,15 +157,60 @@ class AddressResolutionTest extends FrameClient {
         assertThat(refusal(receiver(0, name + ".eur::billing"))).contains("fully qualified");
     }
 
-    @Test
-    void durableSubscriptionIsNotReplacedByATranslatedSelector() throws IOException {
-        Attach attach = receiver(0, "topic://" + name);
-        var selector = new UnknownDescribedType(Symbol.valueOf("apache.org:selector-filter:string"), "AMQPriority > 4");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "topic://"})
+    void wildcardSubscriberDoesNotMakeItsPatternATarget(String prefix) throws IOException {
+        jms.createConsumer(jms.createTopic(name + ".*"));
+
+        assertThat(refusal(sender(0, prefix + name + ".*"))).contains("name each destination");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"priority", "rabbitmq:priority"})
+    void consumerPriorityIsRefusedUnlessItIsTheDefault(String property) throws IOException {
+        enqueue("tea");
+        assertThat(refusal(receiver(0, name).setProperties(Map.of(Symbol.valueOf(property), 5))))
+                .contains("remove the link property '" + property);
+
+        client.send(receiver(1, name).setProperties(Map.of(Symbol.valueOf(property), 0)));
+        client.send(client.flow(1, 0, 1));
+        receive("tea", 0);
+    }
+
+    private void subscribe(int handle, String selector) throws IOException {
+        Attach attach = receiver(handle, "topic://" + name).setName(name + "|global" + handle);
+        var filter = new UnknownDescribedType(Symbol.valueOf("apache.org:selector-filter:string"), selector);
         attach.getSource()
                 .setDurable(TerminusDurability.UNSETTLED_STATE)
-                .setFilter(Map.of(Symbol.valueOf("selector"), selector));
+                .setCapabilities(Capabilities.SHARED, Capabilities.GLOBAL)
+                .setFilter(Map.of(Symbol.valueOf("selector"), filter));
+        client.send(attach);
+        assertThat(client.expect(Attach.class).getSource()).isNotNull();
+    }
 
-        assertThat(refusal(attach)).contains("use JMSPriority");
+    /** Release 0.3 stored such a selector as it was written, and so does the Java client. */
+    @ParameterizedTest
+    @ValueSource(strings = {"AMQPriority > 4 OR paid", "AMQSize > 4 OR paid"})
+    void durableSubscriptionWithAnUntranslatedSelectorKeepsItsBacklog(String selector) throws IOException {
+        jms.createSharedDurableConsumer(jms.createTopic(name), name, selector).close();
+        jms.createProducer().setProperty("paid", true).send(jms.createTopic(name), "tea");
+        subscribe(0, selector);
+        client.send(client.flow(0, 0, 1));
+
+        receive("tea", 0);
+    }
+
+    @Test
+    void newDurableSubscriptionIsTranslatedAndResumed() throws IOException {
+        subscribe(0, "AMQPriority > 4");
+        client.send(new Detach().setHandle(0));
+        client.expect(Detach.class);
+        jms.createProducer().setPriority(4).send(jms.createTopic(name), "ordinary");
+        jms.createProducer().setPriority(5).send(jms.createTopic(name), "urgent");
+        subscribe(1, "AMQPriority > 4");
+        client.send(client.flow(1, 0, 1));
+
+        receive("urgent", 0);
     }
 
     @ParameterizedTest
@@ -161,6 +221,6 @@ class AddressResolutionTest extends FrameClient {
             a = 'open AMQSize                   | a = 'open AMQSize
             """)
     void onlyWholeIdentifiersAreTranslated(String selector, String translated) {
-        assertThat(ArtemisSelectors.translate(selector, false)).isEqualTo(translated);
+        assertThat(ArtemisSelectors.translate(selector)).isEqualTo(translated);
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.larchmq.broker.Broker;
 import org.larchmq.broker.EarlyDisconnect;
+import org.larchmq.broker.administration.Administrator;
 import org.larchmq.broker.settings.BrokerSettings;
 import org.larchmq.broker.settings.DestinationSettings;
 import org.larchmq.jms.LarchConnectionFactory;
@@ -68,6 +69,10 @@ abstract class AmqpBroker {
     void closeClients() throws Exception {
         while (!opened.isEmpty()) opened.pop().close();
         assertThat(broker.failure()).isNotDone();
+    }
+
+    static Administrator administrator() {
+        return broker.inspection().administrator().orElseThrow();
     }
 
     static int port() {

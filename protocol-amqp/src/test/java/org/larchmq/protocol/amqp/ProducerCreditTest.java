@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.JmsSendTimedOutException;
@@ -31,14 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.larchmq.broker.ShardedCluster;
-import org.larchmq.broker.administration.Administrator;
 
 /** A full destination withholds link credit, and rejects nothing that was sent within it. */
 class ProducerCreditTest extends AmqpBroker {
-    private static Administrator administrator() {
-        return broker.inspection().administrator().orElseThrow();
-    }
-
     private void set(String setting, String value) {
         ShardedCluster.get(administrator().submit(admin -> admin.changes().set("queue://" + name, setting, value)));
     }
@@ -188,6 +184,24 @@ class ProducerCreditTest extends AmqpBroker {
         assertThat(List.of(client.read(), client.read()))
                 .anyMatch(frame -> frame instanceof Flow flow && flow.getLinkCredit() > 0)
                 .anyMatch(frame -> frame instanceof Disposition outcome && outcome.getState() instanceof Accepted);
+    }
+
+    @Test
+    void aNewAnonymousLinkForEachTransactionWaitsAtTheLimit() throws Exception {
+        set("limit.messages", "2");
+        fill(2);
+        Session session = connect("").createSession(Session.SESSION_TRANSACTED);
+        session.createProducer(null).send(session.createQueue(name), session.createMessage());
+        FutureTask<?> commit = new FutureTask<>(() -> {
+            session.commit();
+            return null;
+        });
+        new Thread(commit).start();
+        ShardedCluster.await("it is committed", () -> backlog() == 3);
+        assertThatThrownBy(() -> commit.get(200, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+        set("limit.messages", "10");
+        commit.get(SOON, MILLISECONDS);
     }
 
     /** The attach pauses reads, so its credit must not wait for a message that is still being read. */

@@ -309,6 +309,19 @@ class ShardRoutingTest {
         for (String shard : SHARDS) assertThat(backlog(shard, "keyed.refused")).isZero();
     }
 
+    @Test
+    void aSendAfterItsQueueWasDeletedOnAnotherShardIsNotRejected() throws Exception {
+        try (Connection connection = factory("b", "").createConnection()) {
+            Session session = connection.createSession();
+            MessageProducer producer = session.createProducer(session.createQueue("far.deleted"));
+            administer("c", admin -> admin.changes().delete(false, "far.deleted", false));
+            session.createProducer(session.createQueue("far.other")); // a round trip to that shard
+            producer.send(session.createMessage());
+
+            assertThat(backlog("c", "far.deleted")).isOne();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"far.full", "keyed.full"})
     void aFullQueueOnAnotherShardWithholdsCredit(String name) throws Exception {

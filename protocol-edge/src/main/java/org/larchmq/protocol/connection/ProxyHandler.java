@@ -98,7 +98,10 @@ final class ProxyHandler implements ProtocolHandler {
         open = new Open(session, output);
         session.client().protocol(in.getString());
         session.client().product(in.getString());
-        if (in.remaining() > 0 && ProxyCodec.flag(in)) session.client().useCredit();
+        if (in.remaining() > 0 && ProxyCodec.flag(in)) {
+            session.client().useCredit();
+            output.reportDeletions();
+        }
         output.begin(Event.WELCOME).putByte(ProxyFrames.REVISION);
         session.followRoutes();
         connection.schedule(() -> heartbeat(output), ProxyFrames.HEARTBEAT_MILLIS);

@@ -12,6 +12,7 @@ import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.MessageBodies;
 import org.larchmq.broker.session.SessionOutput;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
@@ -43,6 +44,7 @@ final class ProxyOutput implements SessionOutput {
     private long windowBytes = ProxyFrames.WINDOW_BYTES;
     private int holds;
     private boolean isStalled;
+    private boolean reportsDeletions;
 
     ProxyOutput(EdgeConnection connection, BrokerDoor door, long knownRoutesVersion, Runnable sessionEnded) {
         this.connection = connection;
@@ -177,6 +179,15 @@ final class ProxyOutput implements SessionOutput {
     @Override
     public void consumerEnded(int consumerId, ErrorCode code, String why) {
         ProxyCodec.put(begin(Event.CONSUMER_ENDED).putInt(consumerId), code, why);
+    }
+
+    void reportDeletions() {
+        reportsDeletions = true;
+    }
+
+    @Override
+    public void destinationDeleted(DestinationKind kind, String name) {
+        if (reportsDeletions) ProxyCodec.put(begin(Event.DESTINATION_DELETED), kind).putString(name);
     }
 
     @Override

@@ -85,7 +85,9 @@ public final class ProxyFrames {
         BODY_PART,
         STALLED,
         CONSUMER_ENDED,
-        CHECK
+        CHECK,
+        /** Only to a proxy that has set the flag for credit, since release 0.3 does not know it. */
+        DESTINATION_DELETED
     }
 
     private final ByteWriter out = new ByteWriter(256);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.larchmq.broker.session.Answer;
 import org.larchmq.message.ByteReader;
 import org.larchmq.message.ByteWriter;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -171,6 +172,8 @@ final class ShardConnection extends LengthFieldBasedFrameDecoder {
             }
             case STALLED -> host.stalled();
             case CONSUMER_ENDED -> link.consumerEnded(in.getInt(), ProxyCodec.refusal(in));
+            case DESTINATION_DELETED ->
+                link.destinationDeleted(ProxyCodec.constant(in, DestinationKind.class), in.getString());
             case CHECK -> link.check(ProxyCodec.halfCheck(in));
         }
     }

@@ -19,6 +19,7 @@ import org.larchmq.broker.session.Client;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.SessionOutput;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.Trail;
@@ -238,6 +239,11 @@ final class ShardLink implements SessionOutput {
     @Override
     public void consumerEnded(int consumerId, ErrorCode code, String why) {
         consumerEnded(consumerId, new Answer.Refused(code, why));
+    }
+
+    @Override
+    public void destinationDeleted(DestinationKind kind, String name) {
+        host.destinationDeleted(kind, name);
     }
 
     @Override

@@ -20,12 +20,14 @@ import org.larchmq.broker.session.Deliveries;
 import org.larchmq.broker.session.HalfCheck;
 import org.larchmq.broker.session.Login;
 import org.larchmq.broker.session.MessageBodies;
+import org.larchmq.message.DestinationKind;
 import org.larchmq.message.ErrorCode;
 import org.larchmq.message.MessageRef;
 import org.larchmq.message.ProtocolException;
 import org.larchmq.message.Trail;
 import org.larchmq.protocol.edge.Endpoint;
 import org.larchmq.protocol.edge.Tallies;
+import org.larchmq.protocol.message.Address;
 import org.larchmq.protocol.message.MessageReader;
 import org.larchmq.protocol.routing.ProxySettings;
 import org.larchmq.protocol.routing.RouterHost;
@@ -53,6 +55,7 @@ final class BrokerChannel implements RouterHost {
     private final Map<Integer, EdgeConsumer> consumers = new HashMap<>();
     private final List<EdgeDelivery> acknowledged = new ArrayList<>();
     private @Nullable Consumer<HalfCheck> halfChecks;
+    private @Nullable Consumer<Address> deletions;
     private int lastId;
     private long lastSendSequence;
     private int sendWindowBytes;
@@ -390,6 +393,16 @@ final class BrokerChannel implements RouterHost {
     public void consumerEnded(int consumerId, ErrorCode code, String why) {
         EdgeConsumer consumer = consumers.get(consumerId);
         if (consumer != null) later(() -> consumer.ended(new Answer.Refused(code, why)));
+    }
+
+    void onDestinationDeleted(Consumer<Address> listener) {
+        deletions = listener;
+    }
+
+    @Override
+    public void destinationDeleted(DestinationKind kind, String name) {
+        Consumer<Address> listener = deletions;
+        if (listener != null) later(() -> listener.accept(new Address(kind, name)));
     }
 
     void onHalfCheck(Consumer<HalfCheck> listener) {

@@ -41,9 +41,9 @@ final class DestinationHandles {
         if (handle != null && !open.containsValue(handle)) channel.call(broker -> broker.closeDestination(handle));
     }
 
-    /** Forgets the handle of a deleted destination. */
-    void invalidate(Address address, int handle) {
-        open.remove(address, handle);
+    /** Forgets the handle of a deleted destination. Returns false if that is already done. */
+    boolean invalidate(Address address, int handle) {
+        return open.remove(address, handle);
     }
 
     void delete(Address address, Consumer<Answer> done) {

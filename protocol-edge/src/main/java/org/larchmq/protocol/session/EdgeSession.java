@@ -2,7 +2,9 @@ package org.larchmq.protocol.session;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -41,6 +43,7 @@ public final class EdgeSession {
     private final Access access;
     private final DestinationHandles destinations;
     private final SendQueue sends;
+    private final Set<ProducerCredit> producers = new LinkedHashSet<>(0);
     private final ClientIdClaim clientId = new ClientIdClaim();
     private final long producerId = RANDOM.nextLong() >>> 2; // RocketMQ clients need it as a positive offset
     private long lastSequence;
@@ -54,7 +57,7 @@ public final class EdgeSession {
         this.channel = new BrokerChannel(host, endpoint, door, new Login(own, "", ownName, host.toString()));
         this.access = endpoint.logins().authenticator().access();
         this.destinations = new DestinationHandles(channel);
-        this.sends = new SendQueue(channel, destinations);
+        this.sends = new SendQueue(channel, destinations, this::discardCredit);
         channel.client().product(product);
         channel.client().protocol(host.protocol());
     }
@@ -119,6 +122,15 @@ public final class EdgeSession {
      */
     public void useProducerCredit() {
         channel.client().useCredit();
+        // a message on the old handle would be refused, although it was sent within credit
+        channel.onDestinationDeleted(address -> {
+            destinations.release(address);
+            discardCredit(address);
+        });
+    }
+
+    private void discardCredit(Address deleted) {
+        for (ProducerCredit producer : List.copyOf(producers)) producer.destinationDeleted(deleted);
     }
 
     /**
@@ -128,7 +140,9 @@ public final class EdgeSession {
      * @param increased called when more credit may be available
      */
     public ProducerCredit producerCredit(@Nullable Address to, Runnable increased) {
-        return new ProducerCredit(channel, sends, to, increased);
+        var producer = new ProducerCredit(channel, sends, to, increased, producers::remove);
+        producers.add(producer);
+        return producer;
     }
 
     /** Sends a message of any size, in order with the session's other sends. The body is copied. */

@@ -34,6 +34,8 @@ public final class EdgeTransaction {
     private final long id;
     private final List<EdgeDelivery> acknowledged = new ArrayList<>();
     private int unanswered;
+    private int withheld;
+    private @Nullable Runnable confirmation;
     private Answer.@Nullable Refused failure;
     private @Nullable Runnable completion;
 
@@ -70,6 +72,20 @@ public final class EdgeTransaction {
             if (--unanswered == 0 && completion != null) completion.run();
             done.accept(answer);
         };
+    }
+
+    /** Delays {@link #confirm} until the returned task has run. The commit itself does not wait. */
+    Runnable withholdConfirmation() {
+        withheld++;
+        return () -> {
+            if (--withheld == 0 && confirmation != null) confirmation.run();
+        };
+    }
+
+    /** Tells the client of the commit: now, or when its producers {@linkplain ProducerCredit#use have credit}. */
+    public void confirm(Runnable reply) {
+        if (withheld == 0) reply.run();
+        else confirmation = reply;
     }
 
     /** Commits. After a refusal the transaction is rolled back. */

@@ -40,18 +40,27 @@ public final class ProducerCredit {
     private final BrokerChannel channel;
     private final SendQueue sends;
     private final Runnable increased;
-    /** Null for an anonymous producer. */
-    private final @Nullable Allowance target;
+    private final Consumer<ProducerCredit> closed;
+    /** Null for an anonymous producer, and between the deletion of a target and the next message. */
+    private @Nullable Allowance target;
 
     private final Map<Address, Allowance> allowances = new LinkedHashMap<>(2, 0.75f, true);
     private @Nullable Allowance latest;
     private @Nullable Runnable started;
     private int arriving;
     private int overdrawn;
+    private int firstMessages = 1;
+    private boolean hasLostTarget;
     private boolean knowsOfLimit;
     private boolean isClosed;
 
-    ProducerCredit(BrokerChannel channel, SendQueue sends, @Nullable Address to, Runnable increased) {
+    ProducerCredit(
+            BrokerChannel channel,
+            SendQueue sends,
+            @Nullable Address to,
+            Runnable increased,
+            Consumer<ProducerCredit> closed) {
+        this.closed = closed;
         this.channel = channel;
         this.sends = sends;
         this.increased = increased;
@@ -68,6 +77,7 @@ public final class ProducerCredit {
         var request = new CreditRequest(MAX_MESSAGES, 0, 0);
         channel.request((broker, id) -> broker.requestCredit(id, BrokerSession.ANY_DESTINATION, request), answer -> {
             noteLimit(answer);
+            if (answer instanceof Answer.Granted granted) firstMessages = granted.messages();
             done.run();
         });
     }
@@ -82,7 +92,7 @@ public final class ProducerCredit {
         int messages;
         if (target != null) messages = target.messages;
         else if (!knowsOfLimit) messages = MAX_MESSAGES;
-        else messages = latest == null ? 1 : Math.max(1, Math.min(latest.messages, MAX_ANONYMOUS_MESSAGES));
+        else messages = Math.max(1, Math.min(latest == null ? firstMessages : latest.messages, MAX_ANONYMOUS_MESSAGES));
         return Math.max(0, messages - arriving);
     }
 
@@ -97,17 +107,43 @@ public final class ProducerCredit {
      * <p>A new anonymous producer always has credit, so a client could exceed any limit with one producer per message. The
      * confirmation therefore waits until the destination has granted this producer its first credit.
      *
-     * @param isTransacted a transaction's sends are confirmed at once, because its commit must not wait
+     * @param transaction its sends are confirmed at once, and the confirmation of its commit waits instead
      */
-    public Consumer<Answer> use(Address to, boolean isTransacted, Consumer<Answer> done) {
+    public Consumer<Answer> use(Address to, @Nullable EdgeTransaction transaction, Consumer<Answer> done) {
         Allowance allowance = target != null && target.to.equals(to) ? target : allowanceFor(to);
         latest = allowance;
+        if (hasLostTarget && target == null) target = allowance;
         allowance.use();
-        if (allowance.hasBeenGranted || isTransacted) return done;
+        if (!allowance.withholdsConfirmations()) return done;
+        if (transaction != null) {
+            allowance.confirmations.add(transaction.withholdConfirmation());
+            return done;
+        }
         return answer -> {
-            if (allowance.hasBeenGranted || isClosed || answer instanceof Answer.Refused) done.accept(answer);
+            if (!allowance.withholdsConfirmations() || answer instanceof Answer.Refused) done.accept(answer);
             else allowance.confirmations.add(() -> done.accept(answer));
         };
+    }
+
+    /** Whether the producer's first target was deleted. The destination of its next message has taken that place. */
+    public boolean hasLostTarget() {
+        return hasLostTarget;
+    }
+
+    /** Stops asking for credit there, which would create the destination again, and lets a waiting producer continue. */
+    void destinationDeleted(Address address) {
+        Allowance allowance = allowances.remove(address);
+        if (target != null && target.to.equals(address)) {
+            allowance = target;
+            target = null;
+            hasLostTarget = true;
+        }
+        if (allowance == null) return;
+        if (latest == allowance) latest = null;
+        if (allowance.messages < 0) overdrawn--;
+        allowance.isDeleted = true;
+        allowance.confirm();
+        if (started == null && !isClosed) increased.run();
     }
 
     private Allowance allowanceFor(Address to) {
@@ -122,6 +158,7 @@ public final class ProducerCredit {
     /** Stops asking, and confirms the messages whose confirmation was waiting. */
     public void close() {
         isClosed = true;
+        closed.accept(this);
         List.copyOf(allowances.values()).forEach(Allowance::confirm);
     }
 
@@ -133,7 +170,8 @@ public final class ProducerCredit {
         /** Negative while it is overdrawn. */
         int messages;
 
-        boolean hasBeenGranted;
+        boolean isDeleted;
+        private boolean hasBeenGranted;
         private int askAtMessages;
         private boolean isAsking;
         private int usedInPeriod;
@@ -143,6 +181,10 @@ public final class ProducerCredit {
 
         Allowance(Address to) {
             this.to = to;
+        }
+
+        boolean withholdsConfirmations() {
+            return !hasBeenGranted && !isDeleted && !isClosed;
         }
 
         void use() {
@@ -158,7 +200,7 @@ public final class ProducerCredit {
         }
 
         void ask() {
-            if (isClosed) return;
+            if (isClosed || isDeleted) return;
             isAsking = true;
             long now = System.nanoTime();
             int unused = Math.max(0, messages);
@@ -184,7 +226,7 @@ public final class ProducerCredit {
             int granted = answer instanceof Answer.Granted credit
                     ? credit.messages()
                     : Math.max(0, INITIAL_MESSAGES - unusedThen);
-            if (granted > 0) add(granted);
+            if (granted > 0 && !isDeleted) add(granted);
             askAtMessages = Math.max(0, messages / 2);
             boolean isStopped = messages < 0 || (messages == 0 && this == target);
             if (isStopped && (granted > 0 || unusedThen > 0)) ask();

@@ -28,6 +28,7 @@ final class SendQueue {
 
     private final BrokerChannel channel;
     private final DestinationHandles destinations;
+    private final Consumer<Address> deleted;
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>(2);
     private final Runnable retry = this::advance;
     private @Nullable Upload streaming;
@@ -62,7 +63,9 @@ final class SendQueue {
     /** A link has at most one for each destination, so they need no memory budget. */
     private record AskForCredit(Address to, CreditRequest request, Consumer<Answer> done) implements Entry {}
 
-    SendQueue(BrokerChannel channel, DestinationHandles destinations) {
+    /** @param deleted told when a refusal shows that a destination was deleted */
+    SendQueue(BrokerChannel channel, DestinationHandles destinations, Consumer<Address> deleted) {
+        this.deleted = deleted;
         this.channel = channel;
         this.destinations = destinations;
     }
@@ -183,8 +186,9 @@ final class SendQueue {
     }
 
     private void forgetIfDeleted(Address to, int handle, Answer answer) {
-        if (answer instanceof Answer.Refused refused && refused.code() == ErrorCode.INVALID_DESTINATION)
-            destinations.invalidate(to, handle);
+        if (answer instanceof Answer.Refused refused
+                && refused.code() == ErrorCode.INVALID_DESTINATION
+                && destinations.invalidate(to, handle)) deleted.accept(to);
     }
 
     private void submit(Send send, int handle) {
